@@ -79,7 +79,7 @@ public final class AdministratorCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "End an account's administration of a domain. Its tokens lose the domain too.")
+      description = "End an account's administration of a domain, also through its API tokens.")
   void remove(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
       throws CommandFailedException {
     api.client()

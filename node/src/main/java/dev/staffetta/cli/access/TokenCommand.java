@@ -37,7 +37,7 @@ public final class TokenCommand implements Runnable {
       aliases = "add",
       description = {
         "Create a token and print it. It cannot be shown again.",
-        "It is never wider or longer-lived than the token that creates it, and is revoked with it."
+        "The new token never has more rights or a longer life than the token that you run this command with. Revoking that token also revokes the new one."
       })
   void create(
       @Mixin AdminApiOptions api,

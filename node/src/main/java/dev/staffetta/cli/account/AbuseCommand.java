@@ -35,7 +35,7 @@ public final class AbuseCommand implements Runnable {
 
   @Command(
       name = "show",
-      description = "Show a sender's counts of the last 24 hours, or since its release.")
+      description = "Show a sender's abuse counters of the last 24 hours, or since 'held release'.")
   void show(
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "SENDER", description = "An account or a domain.") String sender)
@@ -78,7 +78,7 @@ public final class AbuseCommand implements Runnable {
       name = "mode",
       description = {
         "Show or set what happens when a sender passes a threshold.",
-        "A new cluster holds the sender's outbound mail; an upgraded one only warns. Existing holds stay."
+        "By default, a new cluster puts the sender's outbound mail on hold, and an upgraded cluster only warns. Changing the mode does not release existing holds."
       })
   void mode(
       @Mixin AdminApiOptions api,

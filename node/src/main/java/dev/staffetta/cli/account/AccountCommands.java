@@ -140,7 +140,7 @@ public final class AccountCommands implements Runnable {
       name = "password-link",
       description = {
         "Print a link at which the user chooses a new password.",
-        "It works once, and replaces the previous link. The old password works until then."
+        "The link works once, and replaces any previous link. The old password works until the user has chosen a new one."
       })
   void passwordLink(
       @Mixin AdminApiOptions api,

@@ -35,9 +35,10 @@ import picocli.CommandLine.Spec;
     name = "import",
     description = {
       "Create accounts from a CSV file with 'address,password' lines.",
-      "Semicolons and tabs also work as separators, and a header row may name the"
-          + " columns: address, password, name (or first and last name) and quota. Put a field in double quotes if it contains a comma, or begins or ends"
-          + " with a space. An existing account only gets a name that it lacks.",
+      "Semicolons and tabs also work as separators, and a header row may name the columns:"
+          + " address, password, name (or first and last name) and quota. Put a field in double"
+          + " quotes if it contains a comma, or begins or ends with a space. If an account already"
+          + " exists, only its name is imported, and only if it has none.",
       "A password may be a hash exported from another server. A hash begins with $y$,"
           + " $6$, $5$, $2a$, $2b$, $2y$, $7$, $1$, $apr1$ or $argon2, or with a scheme"
           + " prefix: {ARGON2ID}, {BLF-CRYPT}, {CRYPT}, {SHA512-CRYPT}, {SHA256-CRYPT},"

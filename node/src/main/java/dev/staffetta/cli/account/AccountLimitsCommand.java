@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     name = "limits",
     description = {
       "Show or set how many remote recipients an account may send to.",
-      "Without a limit of its own, its domain's or the cluster's limit per account applies."
+      "If the account has no limit of its own, the per-account limit of its domain or of the cluster applies."
     })
 final class AccountLimitsCommand implements Callable<Integer> {
   private static final String DEFAULT = "default";

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     name = "recovery-address",
     description = {
       "Show, propose or remove the address at which a user gets password reset links.",
-      "A proposed address gets a link, and counts once the user has confirmed it there."
+      "A confirmation link is mailed to the proposed address. Reset links go to that address only after the user has confirmed it."
     })
 final class AccountRecoveryCommand implements Callable<Integer> {
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     name = "remove",
     description = {
       "Remove an account and all its mail. Lists the aliases, meetings and room bookings that go with it, and asks for confirmation on a terminal.",
-      "Unless undelete is turned off, 'account undelete' restores it for 14 days (by default), and 'account purge' erases it sooner."
+      "Unless undelete is turned off, 'account undelete' can restore the account for 14 days (by default). To erase it sooner, use 'account purge'."
     })
 final class AccountRemoveCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

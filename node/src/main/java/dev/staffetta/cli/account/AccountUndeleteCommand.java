@@ -34,8 +34,9 @@ import picocli.CommandLine.Spec;
     name = "undelete",
     description = {
       "Restore deleted mail, contacts or events, or a removed account.",
-      "Messages return to their folders with their flags and dates. If no account has the address,"
-          + " the one that was removed last is restored with its mail, password and settings.",
+      "Messages return to their folders with their flags and dates. If no account has ADDRESS now,"
+          + " the command restores the removed account that had it, with its mail, password and"
+          + " settings. If there are several, it takes the most recently removed one.",
       "An interrupted run can be repeated. The exit code is 1 if messages do not fit the quota."
     })
 final class AccountUndeleteCommand implements Callable<Integer> {

@@ -24,8 +24,9 @@ import picocli.CommandLine.Spec;
     aliases = "junk",
     description = {
       "Explain why a message was or was not classified as spam.",
-      "Shows the results of the checks at delivery, then the message's score now and the signals"
-          + " that make it up. That score leaves out the signals about the sender."
+      "Shows the results of the checks at delivery, then the spam score that the message would get"
+          + " now, with the signals (spam indicators) that make it up. This new score leaves out"
+          + " the signals about the sender."
     })
 final class JunkCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions api;

@@ -49,7 +49,7 @@ final class SenderListCommand implements Runnable {
       name = "allow",
       description = {
         "Keep a sender's mail out of Junk.",
-        "This does not apply to mail that fails DMARC with p=reject."
+        "The allow list does not apply to mail that fails DMARC with p=reject."
       })
   void allow(
       @Mixin AdminApiOptions api,

@@ -44,7 +44,7 @@ final class SharingCommands {
       name = "share",
       description = {
         "Give a user all folders, address books and calendars of another account.",
-        "Running it again replaces the options."
+        "To change --read-only or --send-as, run it again with all the options that you want."
       })
   static final class Share implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -101,7 +101,7 @@ final class SharingCommands {
   @Command(
       name = "unshare",
       description =
-          "End a user's access to another account, to single folders too. Open sessions lose it within five seconds.")
+          "End a user's access to another account, including individually shared folders. Open sessions lose access within five seconds.")
   static final class Unshare implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private AdminApiOptions api;

@@ -63,7 +63,7 @@ public final class SuspensionCommands {
   /** {@code staffetta account resume}. */
   @Command(
       name = "resume",
-      description = "Lift your suspension of an account. Those of other parties stay.")
+      description = "Lift an account's suspension. One made in another role stays (see --by).")
   static final class ResumeAccount extends Resume {
     @Parameters(paramLabel = "ADDRESS", description = "The account.")
     private String name = "";

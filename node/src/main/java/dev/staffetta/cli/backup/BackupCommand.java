@@ -60,7 +60,8 @@ public final class BackupCommand implements Runnable {
       name = "create",
       description = {
         "Back up the whole cluster while mail flows.",
-        "Copies only the mail that DEST lacks, and resumes an interrupted run. If DEST is the nodes' backup.destination, each node writes its own partitions there, in parallel. Otherwise this command reads all mail and writes it, as the user who runs it. The secret is never sent. A damaged record is skipped and reported: the backup is saved, and the exit code is 1. A partition without a quorum is named, and carried over from the previous backup; the exit code is then 3."
+        "Copies only the mail that DEST lacks, and resumes an interrupted run. If DEST is the nodes' backup.destination, each node writes its own partitions there, in parallel. Otherwise this command reads all mail and writes it, as the user who runs it. The backup's key or passphrase is never sent to the nodes.",
+        "A damaged record is skipped and reported: the backup is saved, and the exit code is 1. A partition without a quorum is reported, and its data is carried over from the previous backup; the exit code is then 3."
       })
   int create(
       @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,
@@ -131,7 +132,7 @@ public final class BackupCommand implements Runnable {
   @Command(
       name = "verify",
       description = {
-        "Read and check every byte of the backups and shipments, and that no shipment is missing. Needs no running node.",
+        "Check every byte of the backups and of the shipments (the changes that continuous backup writes), and that no shipment is missing. Needs no running node.",
         "The exit code is 1 if something is missing, truncated or damaged."
       })
   int verify(
@@ -178,9 +179,9 @@ public final class BackupCommand implements Runnable {
   @Command(
       name = "prune",
       description = {
-        "Remove old backups and shipments, and free their space. Needs no running node.",
-        "A backup stays if any --keep option selects it, and the newest always stays. Without such an option no backup is removed; only what interrupted runs left behind is.",
-        "Shipments stay for the cluster's backup.continuous.keep, and so do the backups that they or a standby need."
+        "Remove old backups and continuous backup data, and free their space. Needs no running node.",
+        "A backup stays if any --keep option selects it, and the newest always stays. Without a --keep option, all backups stay, but the leftovers of interrupted runs are still removed.",
+        "Shipments, the batches of changes that continuous backup writes, stay for the time set in the cluster's backup.continuous.keep. Backups that those shipments or a standby site need also stay."
       })
   int prune(
       @Parameters(paramLabel = "DEST", description = BackupOptions.PLACE) String destination,

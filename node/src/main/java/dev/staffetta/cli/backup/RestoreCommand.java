@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Restore a backup as a new cluster, or a part of it into a running one.",
       "Without --domain or --account, restores everything into a node that has no data and is not running. For several nodes, make a plan with --write-plan, and then run the command with --plan on all of them at once: each restores its own replicas. Every mailbox gets a new UIDVALIDITY, so mail clients resynchronize.",
-      "With --domain or --account, restores into the running cluster and changes nothing that exists. Missing domains, accounts, aliases and folders are created. The messages of a folder that is in use go to 'Restored TIME/FOLDER'. Running it again resumes. What does not come back is listed."
+      "With --domain or --account, restores into the running cluster and changes nothing that exists. Missing domains, accounts, aliases and folders are created. The messages of a folder that is in use go to 'Restored TIME/FOLDER'. Running it again resumes. The command lists anything that it does not restore."
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

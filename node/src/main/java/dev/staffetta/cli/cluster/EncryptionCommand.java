@@ -84,8 +84,9 @@ public final class EncryptionCommand implements Runnable {
       name = "rewrap",
       description = {
         "Switch to a new master key. No mail is rewritten.",
-        "Each node reads its master key again, and wraps its data keys and secrets under the one on"
-            + " the first line. Keep the old key on the second line until this has succeeded."
+        "First put the new key on the first line of each node's master key file (or key command"
+            + " output), and the old key on the second. Each node then re-encrypts its data keys"
+            + " and secrets with the new key. Keep the old key until this command has succeeded."
       })
   void rewrap(
       @Mixin AdminApiOptions api,

@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     name = "job",
     description = {
       "List, pause and resume background jobs.",
-      "A task that fails three times, or during which its node dies three times, is set aside"
-          + " until you retry it."
+      "A job consists of tasks. If a task fails three times, or its node dies three times while"
+          + " running it, the task is set aside: the job skips it until you run 'job retry'."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

@@ -85,7 +85,7 @@ public final class NodeCommand implements Runnable {
   @Command(
       name = "top",
       description = {
-        "List the accounts that use most of this node.",
+        "List the accounts that load this node most.",
         "LOAD is the mean number of running reads, writes and searches over the last minute."
       })
   void top(
@@ -251,7 +251,7 @@ public final class NodeCommand implements Runnable {
   @Command(
       name = "drain",
       description = {
-        "Drain a node for maintenance: transfer its leadership and close its client sessions.",
+        "Drain a node for maintenance: have other nodes lead its partitions, and close its client sessions.",
         "Its replicas stay in place; 'resume' returns it to service. Waits for the drain"
             + " to finish. If this command is interrupted, the drain continues."
       })
@@ -280,8 +280,8 @@ public final class NodeCommand implements Runnable {
       name = "remove",
       description = {
         "Rebuild a node's replicas on other nodes and remove it from the cluster.",
-        "A failed node is not replaced until it is removed. Waits for the removal to"
-            + " finish. If this command is interrupted, the removal continues.",
+        "A failed node's replicas are not rebuilt until you remove the node. This command waits"
+            + " for the removal to finish. If it is interrupted, the removal continues.",
         "The machine keeps its access until you rotate the secrets; see 'staffetta secrets'."
       })
   void remove(
@@ -306,8 +306,10 @@ public final class NodeCommand implements Runnable {
       name = "confirm-clock",
       description = {
         "Confirm that the clock is correct after it jumped, or after more than a day of downtime.",
-        "Whatever has expired by that clock is then erased. Applies to all nodes that use the data directory, or to the node given by --url;"
-            + " the other nodes follow once half of them are confirmed."
+        "Data that has expired according to the confirmed clock is then erased. The command"
+            + " applies to all nodes that use the data directory, or to the node given by --url."
+            + " Any other node trusts its own clock again once half of its peers are confirmed and"
+            + " show the same time."
       })
   void confirmClock(@Mixin AdminApiOptions api) throws CommandFailedException {
     for (AdminClient node : api.reachableClients()) {

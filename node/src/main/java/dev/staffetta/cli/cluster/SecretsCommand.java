@@ -34,8 +34,9 @@ import picocli.CommandLine.Spec;
     name = "secrets",
     description = {
       "Rotate the cluster key, the admin token and the metrics token.",
-      "Generate new files, put them into the data directory of every node that stays, and wait"
-          + " for 'secrets status --expect' to succeed. No restart is needed."
+      "Create new secret files with 'secrets generate', put them into the data directory of every"
+          + " node that stays, and wait for 'secrets status --expect' to succeed. No restart is"
+          + " needed."
     },
     synopsisSubcommandLabel = "COMMAND")
 public final class SecretsCommand implements Runnable {
@@ -89,8 +90,8 @@ public final class SecretsCommand implements Runnable {
   @Command(
       name = "show",
       description =
-          "Print a secret of this machine's data directory. While encryption at rest is on, the"
-              + " files are encrypted, and a running node decrypts them.")
+          "Print a secret from this machine's data directory. While encryption at rest is on, the"
+              + " secret's file is encrypted, and a running node decrypts it for this command.")
   void show(
       @Parameters(paramLabel = "NAME", description = "admin-token, metrics-token or cluster-key.")
           String name,
@@ -121,7 +122,7 @@ public final class SecretsCommand implements Runnable {
       name = "status",
       description = {
         "Show the fingerprints of the cluster key and the tokens that each node accepts.",
-        "The exit code is 1 unless all nodes answer and accept only the same ones."
+        "The exit code is 1 unless all nodes answer, have the same key and tokens, and accept no others."
       })
   void status(
       @Mixin AdminApiOptions api,

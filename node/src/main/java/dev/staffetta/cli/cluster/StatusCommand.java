@@ -55,10 +55,10 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Show the status of the cluster.",
-      "Lists nodes, partitions with their leader and lag, listeners with their"
-          + " connections, the size and age of the outbound queue, postmaster recipients, when"
-          + " the stored data was last verified, data moves and splits in progress, and an"
-          + " upgrade that is not finalized.",
+      "Lists nodes, partitions with their leader and lag, listeners with their connections, the"
+          + " size and age of the outbound queue, postmaster recipients, when the stored data was"
+          + " last verified, data moves and partition splits in progress, and an upgrade that is"
+          + " not finalized.",
       "The exit code is 1 if a node is not up, a partition has no leader, or a replica"
           + " is missing, being copied or more than a few seconds behind; the problems and"
           + " remedies are printed last. With three or more nodes, exit code 0 means that any"

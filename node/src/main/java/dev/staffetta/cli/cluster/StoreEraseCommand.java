@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "erase",
     description = {
-      "Erase all purged data from the files of all nodes now, ahead of the deadline.",
-      "It rewrites LevelDB and every file of message bodies that holds deleted mail. Mail keeps flowing, and the work continues if this command is interrupted. The exit code is 1 if a node cannot finish."
+      "Erase all permanently deleted (purged) data from all nodes' files now, ahead of schedule.",
+      "It rewrites the database (LevelDB) and every file of message bodies that holds deleted mail. Mail keeps flowing, and the work continues if this command is interrupted. The exit code is 1 if a node cannot finish."
     })
 final class StoreEraseCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);

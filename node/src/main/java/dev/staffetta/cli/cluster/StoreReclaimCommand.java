@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "reclaim",
     description = {
-      "Free disk space on all nodes: unreferenced content, garbage in volumes, and Raft logs.",
+      "Free disk space on all nodes: unused message bodies, the gaps they leave in files, and Raft logs.",
       "It works on nearly full disks, and continues if this command is interrupted. The exit code is 1 if a node or a partition was left out."
     })
 final class StoreReclaimCommand implements Callable<Integer> {

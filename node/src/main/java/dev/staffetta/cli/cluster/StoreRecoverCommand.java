@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
     name = "recover",
     description = {
       "Recover the partitions that have lost their quorum for good, while the others keep running.",
-      "Shows a plan: each partition continues from its best replica, or from the newest backup if none is left; which accounts and domains it has; and what may be lost. After confirmation, only those accounts' clients resynchronize. If the missing nodes can return with their data, start them instead: that loses nothing.",
+      "Each lost partition continues from its most up-to-date replica, or from the newest backup if no replica is left. The command first shows this plan, with the affected accounts and domains and what may be lost, and asks for confirmation. Only the mail clients of those accounts resynchronize.",
+      "If the missing nodes can return with their data, start them instead: that loses nothing.",
       "The exit code is 1 if a partition stays unavailable, or a message was damaged in the backup."
     })
 final class StoreRecoverCommand implements Callable<Integer> {

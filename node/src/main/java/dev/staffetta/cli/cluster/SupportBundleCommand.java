@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     name = "support-bundle",
     description = {
       "Save the recent logs, status, metrics, threads, versions and settings of all nodes in one ZIP archive.",
-      "It has no secrets and no mail, but the logs name mail and IP addresses. It needs no quorum. A node that does not answer is named, and does not make the command fail."
+      "The archive has no secrets and no mail, but its logs contain email addresses and IP addresses. The command needs no quorum. A node that does not answer is reported, and does not make the command fail."
     })
 public final class SupportBundleCommand implements Callable<Integer> {
   private static final DateTimeFormatter TIME =

@@ -79,7 +79,7 @@ public final class UpgradeCommand implements Runnable {
       name = "finalize",
       description = {
         "Turn the new features on. This cannot be undone.",
-        "All nodes must be up and upgraded. The previous release then refuses their data."
+        "All nodes must be up and upgraded. Afterwards you cannot roll back: the previous release refuses to use the nodes' data."
       })
   static final class Finalize extends Subcommand {
     @Mixin private Confirmation confirmation;
@@ -106,7 +106,7 @@ public final class UpgradeCommand implements Runnable {
     }
   }
 
-  @Command(name = "resume", description = "End a hold. The upgrade finalizes itself a week later.")
+  @Command(name = "resume", description = "Undo 'hold'. The upgrade finalizes itself a week later.")
   static final class Resume extends Subcommand {
     @Override
     public Integer call() throws CommandFailedException {

@@ -125,7 +125,7 @@ public final class DomainCommands implements Runnable {
       name = "dkim",
       description = {
         "Generate a DKIM signing key and print the DNS record to publish.",
-        "A new domain has an RSA key already, which --list shows; --rotate replaces it safely. A domain's first key for an algorithm is active immediately; later keys must be activated."
+        "A new domain has an RSA key already, which --list shows; --rotate replaces it safely. A domain's first key for an algorithm is active immediately; later keys must be activated with --activate."
       })
   void dkim(
       @Mixin AdminApiOptions api,

@@ -123,7 +123,7 @@ final class DomainOidcCommand implements Runnable {
       name = "remove",
       description = {
         "Remove a domain's provider.",
-        "Passwords and app passwords then work without it, even those of users whom it has disabled."
+        "Passwords and app passwords then work without a check at the provider, even for users who are disabled there."
       })
   void remove(
       @Mixin AdminApiOptions api,
@@ -144,8 +144,8 @@ final class DomainOidcCommand implements Runnable {
   @Command(
       name = "unlink",
       description = {
-        "Detach an account from its user at the provider, and remove its app passwords and sessions.",
-        "Its local password works again, so set a new one first with 'staffetta account passwd'."
+        "Detach an account from its single sign-on identity, and remove its app passwords and sessions.",
+        "The account's old local password then works again, so first replace it with 'staffetta account passwd'."
       })
   void unlink(
       @Mixin AdminApiOptions api,

@@ -51,8 +51,8 @@ final class DomainSendersCommand implements Runnable {
       name = "allow",
       description = {
         "Keep a sender's mail out of Junk.",
-        "This applies only if SPF or DKIM passes for the From domain, and not for a user who"
-            + " blocks the sender."
+        "The allow list applies only if SPF or DKIM passes for the From domain. A user's own block"
+            + " list takes precedence."
       })
   void allow(
       @Mixin AdminApiOptions api,

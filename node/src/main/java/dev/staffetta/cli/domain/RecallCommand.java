@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     name = "recall",
     description = {
       "Take a delivered message out of all mailboxes of a domain.",
-      "Search for it, check the counts, and confirm. You can undo it for 14 days."
+      "Run 'search', check how many copies it found, then run 'confirm'. You can undo a recall for 14 days."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

@@ -91,7 +91,7 @@ public final class MigrationCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Take an account out of the migration, and erase its old password.")
+      description = "Take an account out of the migration, and erase its old-server password.")
   void remove(
       @Mixin AdminApiOptions api,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
@@ -161,17 +161,17 @@ public final class MigrationCommand implements Runnable {
 
   @Command(
       name = "finish",
-      description = "Import all accounts a last time, then erase the passwords.")
+      description = "Import all accounts a last time, then erase their old-server passwords.")
   void finish(@Mixin Scope scope) throws CommandFailedException {
     scope.call(MigrationJobRoutes.FINISH_MIGRATION);
   }
 
-  @Command(name = "stop", description = "Stop now, and erase the passwords.")
+  @Command(name = "stop", description = "Stop now, and erase the old-server passwords.")
   void stop(@Mixin Scope scope) throws CommandFailedException {
     scope.call(MigrationJobRoutes.STOP_MIGRATION);
   }
 
-  @Command(name = "delete", description = "Stop, and delete the report. What was imported stays.")
+  @Command(name = "delete", description = "Stop migrating and delete the report. Imports are kept.")
   void delete(@Mixin Scope scope) throws CommandFailedException {
     scope.call(MigrationJobRoutes.DELETE_MIGRATION);
   }

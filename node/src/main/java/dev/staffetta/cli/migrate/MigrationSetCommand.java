@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "set",
     description = {
       "Start a domain's migration, or replace all its settings.",
-      "Stored passwords are never sent to a new host or URL; add the accounts again after such a change."
+      "If you change the old server's host or URL, the stored passwords are not sent to the new address. Enter them again with 'migration add'."
     })
 final class MigrationSetCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions api;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta held}: manages senders whose outbound mail is held. */
 @Command(
     name = "held",
-    description = "Review, release or discard the outbound mail of held senders.",
+    description = "Review, release or discard outbound mail that is on hold, usually as spam.",
     synopsisSubcommandLabel = "COMMAND")
 public final class HeldCommand implements Runnable {
   private static final int PAGE_SIZE = 200;
@@ -60,7 +60,7 @@ public final class HeldCommand implements Runnable {
     throw SubcommandUsage.missing(spec);
   }
 
-  @Command(name = "list", description = "List held and warned senders.")
+  @Command(name = "list", description = "List senders with a hold or an abuse warning.")
   void list(
       @Mixin AdminApiOptions api,
       @Option(names = "--domain", paramLabel = "D", description = "Only this domain's senders.")
@@ -111,7 +111,7 @@ public final class HeldCommand implements Runnable {
     report(options, hold, "outbound mail is held");
   }
 
-  @Command(name = "release", description = "End a hold and send its mail, or dismiss a warning.")
+  @Command(name = "release", description = "End a hold and send held mail, or dismiss a warning.")
   void release(@Mixin AdminApiOptions api, @Mixin SenderOptions options)
       throws CommandFailedException {
     HoldInfo hold = api.client().call(HoldRoutes.RELEASE_SENDER, options.sender);
@@ -122,8 +122,8 @@ public final class HeldCommand implements Runnable {
   @Command(
       name = "discard",
       description = {
-        "Delete a sender's own held mail, without bounces.",
-        "The sender stays held unless --release is given."
+        "Delete the held mail that a sender submitted, without bounces.",
+        "The sender's future mail is still held, unless --release is given."
       })
   void discard(
       @Mixin AdminApiOptions api,

@@ -74,7 +74,7 @@ public final class PoolCommand implements Runnable {
       name = "add",
       description = {
         "Add a source address to a pool, and create the pool if necessary.",
-        "An address that is already in a pool is moved, and gets exactly these options."
+        "If the address is already in a pool, it is moved, and the options that you give replace all its earlier ones."
       })
   void add(
       @Mixin AdminApiOptions api,
@@ -175,7 +175,7 @@ public final class PoolCommand implements Runnable {
       name = "remove",
       description = {
         "Remove an address, or a whole pool.",
-        "The domains and queued mail of a removed pool use the default."
+        "The domains and queued mail of a removed pool switch to the default pool."
       })
   void remove(
       @Mixin AdminApiOptions api,

@@ -70,7 +70,7 @@ public final class QuarantineCommand implements Runnable {
         });
   }
 
-  @Command(name = "show", description = "Show a message's finding, recipients and header.")
+  @Command(name = "show", description = "Show a message's scan result, recipients and header.")
   void show(
       @Mixin AdminApiOptions api,
       @Mixin MessageOptions message,

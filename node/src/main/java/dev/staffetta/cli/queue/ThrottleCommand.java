@@ -77,7 +77,7 @@ public final class ThrottleCommand implements Runnable {
 
   @Command(
       name = "clear",
-      description = "End throttles, by default all, and resume sending. Warm-up limits stay.")
+      description = "End throttles, by default all, and resume sending. IP warm-up limits stay.")
   void clear(@Mixin AdminApiOptions api, @Mixin Selection selection) throws CommandFailedException {
     ThrottleStatus cleared = selection.send(api.client(), ThrottleRoutes.CLEAR_THROTTLES);
     PrintWriter out = spec.commandLine().getOut();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     name = "trace",
     description = {
       "Find out what happened to a message.",
-      "Searches the deliveries and refusals of all nodes, which keep them for 'delivery.trace.days'. For the MESSAGE-ID of an outbound message it also shows its queues, each delivery attempt with the server's response, and the outcome; that history is kept for 'relay.schedule.trace-days'."
+      "Searches all nodes for records of delivered and refused mail, which are kept for 'delivery.trace.days'. For the MESSAGE-ID of an outbound message it also shows the queues that the message was in, each delivery attempt with the server's response, and the outcome; that history is kept for 'relay.schedule.trace-days'."
     })
 public final class TraceCommand implements Callable<Integer> {
   @Mixin private AdminApiOptions api;

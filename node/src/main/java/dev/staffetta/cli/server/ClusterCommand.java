@@ -40,11 +40,11 @@ import picocli.CommandLine.Spec;
           + " accounts alice and bob and prints their passwords. If DIR contains a cluster,"
           + " starts it: a larger N adds nodes, and a smaller N is a usage error.",
       "Settings in DIR/staffetta.conf, if it exists, apply to every node.",
-      "Node K listens on the standard port + 10000 times K. Node 1: SMTP 10025, submission"
-          + " 10587 (STARTTLS) and 10465 (TLS), POP3 10110 and 10995 (TLS), IMAP 10143 and"
-          + " 10993 (TLS), ManageSieve 14190, web 10443 (TLS) and 10081, admin API 10080,"
-          + " admin console 10082, and for other nodes, on 127.0.0.1, actors 10071 and Raft"
-          + " 10072.",
+      "Node K listens on the standard port + 10000 times K. Node 1: SMTP 10025, submission 10587"
+          + " (STARTTLS) and 10465 (TLS), POP3 10110 and 10995 (TLS), IMAP 10143 and 10993 (TLS),"
+          + " ManageSieve 14190, web 10443 (TLS) and 10081, admin API 10080, admin console 10082,"
+          + " and for other nodes, on 127.0.0.1, cluster messages (cluster.actors.port) 10071 and"
+          + " Raft 10072.",
       "DIR/nodeK holds node K's data, node.log and pid. DIR/admin-token is the admin"
           + " API's bearer token, DIR/metrics-token can only read /metrics, and"
           + " DIR/cluster-key authenticates the nodes to each other."

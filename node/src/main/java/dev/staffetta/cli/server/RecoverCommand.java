@@ -28,17 +28,18 @@ import picocli.CommandLine.Spec;
     name = "recover",
     description = {
       "Recover from the permanent loss of most nodes, or from a backup.",
-      "To recover only the partitions that have lost their quorum, use 'staffetta store recover'"
-          + " instead. With --others-are-gone, turns the remaining node into a single-node cluster;"
-          + " partitions of which it has no replica stay unavailable."
-          + " With --restored, prepares data restored from a backup for its first start."
-          + " Either way, every mailbox gets a new UIDVALIDITY and all JMAP states become"
-          + " invalid, so that mail clients resynchronize and no UID or state is used twice.",
-      "Stop the node first. With --others-are-gone, mail acknowledged just before the"
-          + " other nodes failed may be lost. If those nodes return with their old data they"
-          + " are rejected; give them an empty data directory and they copy the cluster's"
-          + " data. An interrupted recovery is completed by the next start, or by running"
-          + " this command again."
+      "With --others-are-gone, this command turns the remaining node into a single-node cluster;"
+          + " partitions of which the node has no replica stay unavailable. With --restored, it"
+          + " prepares data restored from a backup for its first start. Either way, every mailbox"
+          + " gets a new UIDVALIDITY and all JMAP states become invalid, so that mail clients"
+          + " resynchronize and no UID or state is used twice.",
+      "Stop the node before you run this command on it. An interrupted recovery is completed by"
+          + " the next start, or by running this command again.",
+      "With --others-are-gone, mail acknowledged just before the other nodes failed may be lost."
+          + " If those nodes return with their old data they are rejected; give them an empty data"
+          + " directory and they copy the cluster's data.",
+      "To recover only the partitions that have lost their quorum, while the others keep running,"
+          + " use 'staffetta store recover' instead."
     })
 public final class RecoverCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

@@ -41,7 +41,8 @@ import picocli.CommandLine.Spec;
       "With --join, adds this machine to an existing cluster. Run 'staffetta node"
           + " invite' on that cluster to get the command.",
       "With --standby-of, sets up a node of a standby site, and creates no domain or account."
-          + " DOMAIN then only suggests the host names. Give the same options with --join."
+          + " DOMAIN then only suggests the host names. When you add more nodes to that site with"
+          + " --join, give them the same options."
     })
 public final class SetupCommand implements Callable<Integer> {
   private final Supplier<Optional<TerminalPrompter.Terminal>> terminal;

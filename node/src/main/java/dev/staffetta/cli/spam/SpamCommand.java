@@ -45,7 +45,7 @@ public final class SpamCommand implements Runnable {
 
   @Command(
       name = "reset",
-      description = "Delete the model and its samples. The models of domains and accounts stay.")
+      description = "Delete the cluster's spam model and samples. Domain and account models stay.")
   void reset(@Mixin AdminApiOptions api, @Mixin Confirmation confirmation)
       throws CommandFailedException {
     confirmation.require("Delete the cluster's spam model, with what all tenants have trained?");

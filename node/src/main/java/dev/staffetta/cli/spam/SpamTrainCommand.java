@@ -29,8 +29,9 @@ import picocli.CommandLine.Spec;
     name = "train",
     description = {
       "Train the model on mail that you have sorted.",
-      "A path is a Maildir, an mbox file (also gzipped), an .eml file, or a directory of either."
-          + " Of a whole mailbox, --spam reads only Junk, and --ham all but Junk and Trash."
+      "A path is a Maildir, an mbox file (also gzipped), an .eml file, or a directory of such"
+          + " files. If the path holds a whole mailbox with its folders, --spam reads only Junk,"
+          + " and --ham reads all folders except Junk and Trash."
     })
 final class SpamTrainCommand implements Callable<Integer> {
   private static final Duration REBUILD_TIMEOUT = Duration.ofSeconds(30);

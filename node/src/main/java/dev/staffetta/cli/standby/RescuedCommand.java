@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta standby rescued}: deals with what a failback could not import or merge. */
 @Command(
     name = "rescued",
-    description = "List, export or import what a failback could not import by itself.",
+    description = "Manage data that a failback rescued from the old primary but could not import.",
     synopsisSubcommandLabel = "COMMAND")
 public final class RescuedCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -100,7 +100,7 @@ public final class RescuedCommand implements Runnable {
                 item.reason()));
   }
 
-  @Command(name = "changes", description = "List the other unshipped changes, which are lost.")
+  @Command(name = "changes", description = "List the changes that a failback could not rescue.")
   void changes(
       @Mixin AdminApiOptions api,
       @Option(names = "--term", paramLabel = "N", description = "Of an earlier promotion.")
@@ -127,7 +127,7 @@ public final class RescuedCommand implements Runnable {
         change -> List.of(change.subject(), change.security() ? "yes" : "no", change.text()));
   }
 
-  @Command(name = "export", description = "Write items into a directory, each with a JSON file.")
+  @Command(name = "export", description = "Write rescued items to a directory, with JSON metadata.")
   void export(
       @Mixin AdminApiOptions api,
       @Mixin Selection selection,
@@ -158,7 +158,7 @@ public final class RescuedCommand implements Runnable {
     println("items written to " + directory + ": " + items.size());
   }
 
-  @Command(name = "retry", description = "Import items. Outbound mail that was held is sent.")
+  @Command(name = "retry", description = "Import rescued items. Held outbound mail is sent too.")
   void retry(
       @Mixin AdminApiOptions api,
       @Mixin Selection selection,
@@ -179,7 +179,7 @@ public final class RescuedCommand implements Runnable {
     }
   }
 
-  @Command(name = "discard", description = "Delete items permanently.")
+  @Command(name = "discard", description = "Delete rescued items permanently.")
   void discard(
       @Mixin AdminApiOptions api, @Mixin Selection selection, @Mixin Confirmation confirmation)
       throws CommandFailedException {

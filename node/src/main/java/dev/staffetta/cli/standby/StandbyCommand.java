@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Show, test and promote a standby site, or switch to it.",
       "The cluster carries out each operation by itself, also if the command or a node is killed."
-          + " Repeat a command to follow its operation again."
+          + " To see an operation's progress again, repeat its command."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -45,7 +45,7 @@ public final class StandbyCommand implements Runnable {
 
   @Command(
       name = "status",
-      description = "Show this site's role, how far the standbys are, and the last operation.")
+      description = "Show this site's role, the standbys' lag, and the last operation.")
   static final class ShowStatus implements Callable<Integer> {
     @Mixin private AdminApiOptions api;
 
@@ -71,10 +71,10 @@ public final class StandbyCommand implements Runnable {
   @Command(
       name = "drill",
       description = {
-        "Check that this standby would serve.",
+        "Check that this standby would work if it were promoted.",
         "Runs the mail system on loopback, tries it as clients would, reverts all changes, and"
-            + " follows again. It sends no mail, and the primary is not disturbed. The exit code is"
-            + " 1 if a check fails."
+            + " resumes copying the primary's data. It sends no mail, and the primary is not"
+            + " disturbed. The exit code is 1 if a check fails."
       })
   static final class Drill implements Callable<Integer> {
     @Mixin private AdminApiOptions api;
@@ -90,8 +90,9 @@ public final class StandbyCommand implements Runnable {
       name = "promote",
       description = {
         "Make this standby the primary, after the loss of the primary.",
-        "What the primary had not shipped is missing, and mail clients download their mail again."
-            + " If the primary still runs, use 'staffetta standby switch' there instead."
+        "Changes that the primary had not yet written to the continuous backup are missing, and"
+            + " mail clients download their mail again. If the primary still runs, use 'staffetta"
+            + " standby switch' there instead."
       })
   static final class Promote implements Callable<Integer> {
     @Mixin private AdminApiOptions api;
@@ -133,8 +134,8 @@ public final class StandbyCommand implements Runnable {
       name = "switch",
       description = {
         "Hand over from this primary to a standby, without losing anything.",
-        "Neither site serves for a short time. Afterwards this site is a standby, and mail clients"
-            + " download nothing again."
+        "Both sites are unavailable for a short time. Afterwards this site is a standby. Mail"
+            + " clients do not have to download their mail again."
       })
   static final class Switch implements Callable<Integer> {
     @Mixin private AdminApiOptions api;
@@ -184,8 +185,9 @@ public final class StandbyCommand implements Runnable {
       name = "failback",
       description = {
         "Make this old primary a standby of the site that was promoted.",
-        "First rescues the mail that it had not shipped. Ends when 'staffetta standby switch' can"
-            + " be run on the other site."
+        "First rescues the mail that this site had not written to the continuous backup, so that"
+            + " the promoted site can import it. The command ends when 'staffetta standby switch'"
+            + " can be run on the other site."
       })
   static final class Failback implements Callable<Integer> {
     @Mixin private AdminApiOptions api;
