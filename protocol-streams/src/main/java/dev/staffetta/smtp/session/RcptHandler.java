@@ -15,7 +15,11 @@ import java.util.Optional;
 final class RcptHandler {
   static final SmtpReply ACCEPTED = SmtpReply.of(250, "2.1.5", "recipient ok");
 
-  private static final Duration DEFERRAL_DELAY = Duration.ofSeconds(2);
+  /**
+   * Each reconnection of a deferred sender takes CPU time from the mail that is accepted. The delay
+   * is far below the five minutes that a client waits for this reply (RFC 5321 4.5.3.2.3).
+   */
+  private static final Duration DEFERRAL_DELAY = Duration.ofSeconds(10);
 
   /** A temporary failure, since the user may free space before the sender gives up. */
   private static final SmtpReply MAILBOX_FULL =
