@@ -27,10 +27,10 @@ public final class PeerSecurityCheck {
         .findFirst()
         .map(
             configured ->
-                "%s is %s, which is not loopback, and nodes would talk without TLS; set"
+                "%s is %s, which is not loopback, and no authentication between nodes is chosen;"
                         .formatted(configured.key(), configured.host())
-                    + " cluster.tls.certificate, key and ca, or say cluster.allow-plaintext ="
-                    + " true");
+                    + " set cluster.shared-key = true, or cluster.tls.certificate, key and ca, or"
+                    + " on an isolated network cluster.allow-plaintext = true");
   }
 
   private record ConfiguredHost(String key, String host) {}

@@ -38,7 +38,7 @@ class PeerSecurityCheckTest {
     assertThat(PeerSecurityCheck.findProblem(SettingsLoader.parse(settings)).orElseThrow())
         .startsWith(named)
         .contains("cluster.tls.certificate")
-        .contains("cluster.allow-plaintext = true");
+        .contains("cluster.shared-key = true", "cluster.allow-plaintext = true");
   }
 
   @Test
