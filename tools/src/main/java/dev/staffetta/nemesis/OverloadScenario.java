@@ -89,14 +89,13 @@ final class OverloadScenario implements Scenario {
     try (others) {
       Thread.sleep(WARM_UP.toMillis());
       before = watch(now());
-      // The machine's speed drifts, so the peak is the mean of a measurement on each side.
       int connections = fastestConnectionCount();
       double peakBefore = throughput(connections, overloadTime.dividedBy(2));
       Overload overload = overload(OVERLOAD_FACTOR * peakBefore);
       during = overload.time();
       after = watch(during.ended() + RECOVERY.toNanos());
       double peakAfter = throughput(connections, overloadTime.dividedBy(2));
-      checkThroughput(overload.accepted(), (peakBefore + peakAfter) / 2);
+      checkThroughput(overload.accepted(), peakBefore, peakAfter);
     }
     double normal = others.millis(99, before);
     out.accept(
@@ -145,7 +144,12 @@ final class OverloadScenario implements Scenario {
     }
   }
 
-  private void checkThroughput(double accepted, double peak) {
+  /**
+   * The peak is a mean, because the machine's speed drifts. The second measurement has a floor, so
+   * that lasting damage from the overload cannot lower the mark to match.
+   */
+  private void checkThroughput(double accepted, double peakBefore, double peakAfter) {
+    double peak = (peakBefore + Math.max(peakAfter, MIN_SHARE_OF_PEAK * peakBefore)) / 2;
     String result =
         String.format(
             Locale.ROOT,
@@ -153,7 +157,7 @@ final class OverloadScenario implements Scenario {
             accepted / peak,
             peak);
     out.accept(result);
-    if (accepted < MIN_SHARE_OF_PEAK * peak) {
+    if (accepted <= MIN_SHARE_OF_PEAK * peak) {
       complain(result);
     }
   }
