@@ -2,10 +2,16 @@ package dev.staffetta.wire;
 
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.ports.AuthorityGuard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.Done;
 
 /**
  * Lets code that works for a running session send events back to it. Thread-safe.
@@ -15,6 +21,7 @@ import java.util.function.Consumer;
 public final class SessionBackchannel<I> {
   private final Consumer<I> eventSink;
   private final Consumer<LogoutReason> terminator;
+  private final CompletableFuture<Done> closeRequested = new CompletableFuture<>();
 
   /**
    * The resources to release when the connection closes. Guarded by this object's lock, as is the
@@ -54,6 +61,24 @@ public final class SessionBackchannel<I> {
    */
   public void setGuard(AuthorityGuard portGuard) {
     guard = Optional.of(portGuard);
+  }
+
+  /**
+   * Completes after this time, or as soon as the server wants to close the session. A session sends
+   * its closing reply only after its pending effects, so a plain timer would delay a shutdown.
+   */
+  public CompletionStage<Done> pause(Duration time) {
+    if (time.isZero()) {
+      return CompletableFuture.completedStage(Done.done());
+    }
+    return new CompletableFuture<Done>()
+        .completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS)
+        .applyToEither(closeRequested, Function.identity());
+  }
+
+  /** Ends all pauses, including later ones. */
+  void endPauses() {
+    closeRequested.complete(Done.done());
   }
 
   /**

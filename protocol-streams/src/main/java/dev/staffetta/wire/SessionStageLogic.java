@@ -177,6 +177,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   private void onCloseRequested(Supplier<I> input) {
     closingInput = closingInput.or(() -> Optional.of(input));
+    backchannel.endPauses();
   }
 
   /** Makes all progress that is possible now: the only place that decides what happens next. */

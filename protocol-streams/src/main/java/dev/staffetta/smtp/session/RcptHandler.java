@@ -21,6 +21,9 @@ final class RcptHandler {
    */
   private static final Duration DEFERRAL_DELAY = Duration.ofSeconds(10);
 
+  /** A user waits for a submission, and an MTA's few LMTP connections carry everybody's mail. */
+  private static final Duration SHORT_DEFERRAL_DELAY = Duration.ofSeconds(2);
+
   /** A temporary failure, since the user may free space before the sender gives up. */
   private static final SmtpReply MAILBOX_FULL =
       SmtpReply.of(452, "4.2.2", "the recipient's mailbox is full, try again later");
@@ -97,9 +100,10 @@ final class RcptHandler {
       Refusal refusal) {
     SmtpReply reply = step.recipientRefusal(transaction, recipient, lookupFailed(refusal));
     if (DeliveryService.BUSY.equals(refusal.getMessage()) && !step.state().wasDeferred()) {
+      boolean isInbound = step.rules().role() == SmtpRole.RECEIVE;
       step.state(step.state().deferred());
       step.ask(
-          new SmtpEffect.Pause(DEFERRAL_DELAY),
+          new SmtpEffect.Pause(isInbound ? DEFERRAL_DELAY : SHORT_DEFERRAL_DELAY),
           (t, waited) -> t.emit(reply),
           (t, interrupted) -> t.emit(reply));
     } else {

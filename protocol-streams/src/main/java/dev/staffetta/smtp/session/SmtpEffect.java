@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.util.ByteString;
 
@@ -57,7 +56,7 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
           .examiner()
           .map(checker -> checker.greetingDelay(client))
           .orElseGet(() -> CompletableFuture.completedStage(Duration.ZERO))
-          .thenCompose(SmtpEffect::pause);
+          .thenCompose(environment.session()::pause);
     }
   }
 
@@ -66,12 +65,14 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
       implements SmtpEffect<Done> {
     @Override
     public CompletionStage<Done> run(SmtpEnvironment environment) {
-      return pause(
-          environment
-              .service()
-              .examiner()
-              .map(checker -> checker.recordOffence(client, offence))
-              .orElse(Duration.ZERO));
+      return environment
+          .session()
+          .pause(
+              environment
+                  .service()
+                  .examiner()
+                  .map(checker -> checker.recordOffence(client, offence))
+                  .orElse(Duration.ZERO));
     }
   }
 
@@ -79,15 +80,8 @@ sealed interface SmtpEffect<A> extends SessionEffect<SmtpEnvironment, A>
   record Pause(Duration time) implements SmtpEffect<Done> {
     @Override
     public CompletionStage<Done> run(SmtpEnvironment environment) {
-      return pause(time);
+      return environment.session().pause(time);
     }
-  }
-
-  private static CompletionStage<Done> pause(Duration time) {
-    CompletableFuture<Done> done = new CompletableFuture<>();
-    return time.isZero()
-        ? CompletableFuture.completedStage(Done.done())
-        : done.completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Authenticates the client. */

@@ -3,6 +3,7 @@ package dev.staffetta.smtp.session;
 import static dev.staffetta.smtp.session.SmtpFixture.AUTH;
 import static dev.staffetta.smtp.session.SmtpFixture.ENVELOPE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.model.Envelope;
@@ -14,7 +15,11 @@ import dev.staffetta.ports.InboundChecker.MessageCheck;
 import dev.staffetta.ports.InboundChecker.Rejection;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.smtp.SmtpRole;
+import dev.staffetta.smtp.SmtpService;
 import dev.staffetta.smtp.session.SmtpFixture.Client;
+import dev.staffetta.wire.LineClient;
+import dev.staffetta.wire.LocalServer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -146,7 +152,8 @@ class SmtpInboundChecksTest {
   /** Delays clients until the test releases them. */
   private static final class PatientExaminer implements InboundChecker {
     private final CompletableFuture<Duration> greetingDelay = new CompletableFuture<>();
-    private final List<Offence> offences = new ArrayList<>();
+    private final List<Offence> offences = new CopyOnWriteArrayList<>();
+    private Duration tarpitDelay = Duration.ZERO;
 
     @Override
     public CompletionStage<Duration> greetingDelay(InetAddress client) {
@@ -156,7 +163,7 @@ class SmtpInboundChecksTest {
     @Override
     public Duration recordOffence(InetAddress client, Offence offence) {
       offences.add(offence);
-      return Duration.ZERO;
+      return tarpitDelay;
     }
 
     @Override
@@ -189,5 +196,24 @@ class SmtpInboundChecksTest {
     client.send("EHLO client.example.net\r\n");
     assertThat(client.lines("MAIL FROM:<>", "RCPT TO:<nobody@example.com>")).startsWith("550");
     assertThat(patient.offences).containsExactly(InboundChecker.Offence.UNKNOWN_RECIPIENT);
+  }
+
+  @Test
+  void aShutdownEndsATarpitDelay() throws IOException {
+    PatientExaminer patient = new PatientExaminer();
+    patient.greetingDelay.complete(Duration.ZERO);
+    patient.tarpitDelay = Duration.ofDays(1);
+    fixture.checker = Optional.of(patient);
+    SmtpService service = fixture.service(SmtpRole.RECEIVE);
+    try (LocalServer server = LocalServer.start(from -> new SmtpProtocol(service, code -> {}));
+        LineClient client = LineClient.connect(server.port())) {
+      assertThat(client.line()).startsWith("220");
+      client.send("HELO a\r\nMAIL FROM:<>\r\nRCPT TO:<nobody@example.com>\r\n");
+      await().until(() -> !patient.offences.isEmpty() && !server.sessions().isEmpty());
+
+      server.sessions().iterator().next().shutdown();
+
+      assertThat(client.rest()).containsSubsequence("550 5.1.1", "421 4.3.2");
+    }
   }
 }

@@ -73,10 +73,20 @@ class SmtpPortFaultsTest {
   }
 
   @Test
-  void onlyTheFirstDeferralForABacklogIsDelayed() {
+  void aDeferralOfInboundMailForABacklogIsDelayed() {
     Client client = fixture.connect(SmtpRole.RECEIVE);
     Refusal busy = new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
-    client.lines("EHLO a", "MAIL FROM:<>");
+    assertThat(client.lines("EHLO a", "MAIL FROM:<>")).startsWith("250");
+    fixture.mail.faults().refuseNext(PortCall.FIND, busy);
+
+    assertThat(client.lines("RCPT TO:<alice@example.com>")).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstDeferralForABacklogIsDelayed() {
+    Client client = fixture.connect(SmtpRole.LMTP);
+    Refusal busy = new Refusal(Refusal.Code.UNAVAILABLE, DeliveryService.BUSY);
+    client.lines("LHLO a", "MAIL FROM:<>");
     fixture.mail.faults().refuseNext(PortCall.FIND, busy);
     fixture.mail.faults().refuseNext(PortCall.FIND, busy);
 
