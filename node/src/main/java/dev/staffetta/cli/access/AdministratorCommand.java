@@ -79,7 +79,7 @@ public final class AdministratorCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "End an account's administration of a domain, also through its API tokens.")
+      description = "Revoke the right of an account and its API tokens to administer a domain.")
   void remove(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
       throws CommandFailedException {
     api.client()

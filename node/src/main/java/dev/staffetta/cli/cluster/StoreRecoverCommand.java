@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     name = "recover",
     description = {
       "Recover the partitions that have lost their quorum for good, while the others keep running.",
-      "Each lost partition continues from its most up-to-date replica, or from the newest backup if no replica is left. The command first shows this plan, with the affected accounts and domains and what may be lost, and asks for confirmation. Only the mail clients of those accounts resynchronize.",
+      "Each lost partition continues from its most up-to-date replica, preferring an intact replica to a damaged one. If no replica is left, it continues from the newest backup. The command first shows this plan, with the affected accounts and domains and what may be lost, and asks for confirmation. Only the mail clients of those accounts resynchronize.",
       "If the missing nodes can return with their data, start them instead: that loses nothing.",
       "The exit code is 1 if a partition stays unavailable, or a message was damaged in the backup."
     })

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** {@code staffetta webhook}: manages the endpoints that events are posted to. */
 @Command(
     name = "webhook",
-    description = "Post events to URLs: held mail, bounces, complaints and account changes.",
+    description = "Post events to URLs: sender holds, bounces, complaints, account changes.",
     synopsisSubcommandLabel = "COMMAND")
 public final class WebhookCommand implements Runnable {
   private static final String ID = "The id that 'webhook list' shows.";

@@ -100,7 +100,9 @@ public final class RescuedCommand implements Runnable {
                 item.reason()));
   }
 
-  @Command(name = "changes", description = "List the changes that a failback could not rescue.")
+  @Command(
+      name = "changes",
+      description = "List the old primary's lost changes, to repeat them by hand.")
   void changes(
       @Mixin AdminApiOptions api,
       @Option(names = "--term", paramLabel = "N", description = "Of an earlier promotion.")
