@@ -1,8 +1,10 @@
 package dev.staffetta.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,17 @@ class RoleMatrixTest {
     victim.ok("PUT /v1/accounts/" + VICTIM + "/rules/" + MARKER, "{'text':'keep;'}");
     tokenId = victim.ok("POST /v1/tokens", "{'name':'" + MARKER + "'}").at("/info/id").asText();
     queueId = NODE.enqueue(secret, VICTIM);
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertSubmissionIsRecorded(secret));
+  }
+
+  /** The login and the first delivery attempt change the victim's state in the background. */
+  private static void assertSubmissionIsRecorded(String sender) {
+    ApiClient root = NODE.root();
+    assertThat(root.ok("GET /v1/accounts/" + sender).hasNonNull("lastLogin")).isTrue();
+    assertThat(
+            root.ok("GET /v1/deliverability?domain=victim.example").at("/total/deferred").asInt())
+        .isPositive();
+    assertThat(root.ok("GET /v1/queue/" + queueId).path("state").asText()).isEqualTo("waiting");
   }
 
   /** Requests name a missing account and have a malformed body, so that few have an effect. */
@@ -206,7 +219,10 @@ class RoleMatrixTest {
           && (operation.domainSource().equals("path")
               || operation.textParameters().contains("domain"))) {
         String request = operation.request(VICTIM, MARKER) + "?domain=victim.example";
-        state.put(request, NODE.root().send(request, "").body());
+        String body = NODE.root().send(request, "").body();
+        // The period of this report moves on at every full hour.
+        boolean isReport = operation.id().equals("getDeliverability");
+        state.put(request, isReport ? body.replaceFirst("\"since\":\"[^\"]*\",", "") : body);
       }
     }
     state.put("queue", NODE.root().ok("GET /v1/queue/" + queueId).path("state").asText());
