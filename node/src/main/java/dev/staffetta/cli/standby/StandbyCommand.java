@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "standby",
     description = {
       "Show, test and promote a standby site, or switch to it.",
-      "The cluster carries out each operation by itself, also if the command or a node is killed."
+      "Once started, an operation goes on in the cluster, even if the command or a node is killed."
           + " To see an operation's progress again, repeat its command."
     },
     synopsisSubcommandLabel = "COMMAND",
