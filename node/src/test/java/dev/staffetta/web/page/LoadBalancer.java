@@ -2,6 +2,7 @@ package dev.staffetta.web.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * A reverse proxy in front of one node. It can be stopped, which refuses all connections, and it
@@ -37,7 +38,7 @@ final class LoadBalancer implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private Optional<HttpsServer> server = Optional.empty();
   private int port;
-  private volatile Supplier<String> releases = () -> THIS_RELEASE;
+  private volatile Function<Headers, String> releases = request -> THIS_RELEASE;
 
   LoadBalancer(WebClient node) {
     this.node = node;
@@ -66,13 +67,13 @@ final class LoadBalancer implements AutoCloseable {
     return "https://localhost:" + port;
   }
 
-  /** Chooses the release that answers each request. */
-  void answerAs(Supplier<String> releaseOfRequest) {
+  /** Chooses the release that answers each request, given its header fields. */
+  void answerAs(Function<Headers, String> releaseOfRequest) {
     releases = releaseOfRequest;
   }
 
   private void forward(HttpExchange exchange) throws IOException {
-    boolean isNext = releases.get().equals(NEXT_RELEASE);
+    boolean isNext = releases.apply(exchange.getRequestHeaders()).equals(NEXT_RELEASE);
     String target = exchange.getRequestURI().toString();
     HttpRequest.Builder request =
         node.anonymous(

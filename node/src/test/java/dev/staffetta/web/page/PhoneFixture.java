@@ -57,7 +57,7 @@ final class PhoneFixture implements AutoCloseable {
   /** Creates an account, and logs in to it in a browser that remembers nobody. */
   String logInAsNew(String name) throws Exception {
     front.start();
-    front.answerAs(() -> LoadBalancer.THIS_RELEASE);
+    front.answerAs(request -> LoadBalancer.THIS_RELEASE);
     browser.resizeBack();
     browser.open(front.origin() + "/page/none");
     browser.forget();

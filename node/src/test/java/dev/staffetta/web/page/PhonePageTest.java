@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.imageio.ImageIO;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -260,6 +259,8 @@ class PhonePageTest {
   }
 
   private static String awaitNotifications(DevTools worker, String text) {
+    // A worker that is still starting has no registration yet.
+    browser.waitUntil("the worker's start", () -> worker.evaluate("!!registration").asBoolean());
     return Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> worker.evaluate(NOTIFICATIONS).asText(), shown -> shown.contains(text));
@@ -525,24 +526,30 @@ class PhonePageTest {
   void twoReleasesBehindOneNameNeverMixAndTheNewOneReachesTheApp() throws Exception {
     phone.logInAsNew("upgraded");
     Random random = new Random(1);
-    phone.front.answerAs(() -> random.nextBoolean() ? THIS_RELEASE : NEXT_RELEASE);
+    phone.front.answerAs(request -> random.nextBoolean() ? THIS_RELEASE : NEXT_RELEASE);
     browser.bypassServiceWorker(true);
-    for (int start = 0; start < 3; start++) {
-      browser.reload();
-      assertThat(releasesInPage()).hasSize(1);
+    try {
+      for (int start = 0; start < 3; start++) {
+        browser.reload();
+        assertThat(releasesInPage()).hasSize(1);
+      }
+      browser.open("about:blank");
+      // The page comes from the next release, whose files no node serves afterwards.
+      phone.front.answerAs(
+          request ->
+              "navigate".equals(request.getFirst("Sec-Fetch-Mode")) ? NEXT_RELEASE : THIS_RELEASE);
+      browser.open(phone.front.origin() + "/");
+      browser.see(".stalled a", "Try again");
+      phone.front.answerAs(request -> THIS_RELEASE);
+      browser.click(".stalled a");
+      assertThat(releasesInPage()).containsExactly(THIS_RELEASE);
+    } finally {
+      browser.bypassServiceWorker(false);
     }
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    browser.open("about:blank");
-    phone.front.answerAs(() -> isFirst.getAndSet(false) ? NEXT_RELEASE : THIS_RELEASE);
-    browser.open(phone.front.origin() + "/");
-    browser.see(".stalled a", "Try again");
-    browser.click(".stalled a");
-    assertThat(releasesInPage()).containsExactly(THIS_RELEASE);
-    browser.bypassServiceWorker(false);
 
     browser.reload();
     browser.waitUntil("this release's worker", () -> phone.updateWorker().equals("activated"));
-    phone.front.answerAs(() -> NEXT_RELEASE);
+    phone.front.answerAs(request -> NEXT_RELEASE);
     phone.updateWorker();
     browser.see(".notice", "A new version");
     phone.goTo("#/contacts");
