@@ -44,12 +44,21 @@ interface QueryBudgets extends Budgets {
   @Test
   default void aWriteFromAFollowerTakesTwoRoundTripsAndOneFsync() throws Exception {
     String user = cluster().addAccount("write");
-    assertThat(
-            cluster()
-                .assertBudget(
-                    "STORE", 2, 1, cluster().nodes(), clients -> store(clients, user, "")))
-        .containsExactlyInAnyOrder(
-            new Cost(0, 0, 0, 1), new Cost(1, 0, 0, 1), new Cost(1, 0, 0, 1));
+    for (TestNode node : cluster().nodes()) {
+      // The leader gets its own lower budget, so that a run with background work is repeated.
+      boolean isLeader = node.leads(node.store().partitionOf(user));
+      Cost expected = new Cost(isLeader ? 0 : 1, 0, 0, 1);
+      String name = isLeader ? "STORE at the leader" : "STORE at a follower";
+      assertThat(
+              cluster()
+                  .assertBudget(
+                      name,
+                      isLeader ? 1 : 2,
+                      1,
+                      List.of(node),
+                      clients -> store(clients, user, "")))
+          .containsExactly(expected);
+    }
   }
 
   private void assertRoundTrips(String name, BudgetCluster.Preparation command) throws Exception {
