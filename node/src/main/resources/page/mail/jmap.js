@@ -294,15 +294,17 @@ export function listen(changed, look) {
     isAgain = true;
   });
   mine.addEventListener('ping', look, {once: true});
+  const listenAgain = () => {
+    changed();
+    listen(changed, look);
+  };
   mine.addEventListener('error', () => {
     checkConnection();
     if (mine.readyState === EventSource.CLOSED) {
-      setTimeout(() => {
-        if (source === mine) {
-          changed();
-          listen(changed, look);
-        }
-      }, PAUSE);
+      setTimeout(() => source === mine && listenAgain(), PAUSE);
     }
   });
+  // A page in the back/forward cache would keep its connection, and HTTP/1.1 has only six per host.
+  window.onpagehide = () => mine.close();
+  window.onpageshow = ({persisted}) => persisted && listenAgain();
 }

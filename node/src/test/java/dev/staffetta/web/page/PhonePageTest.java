@@ -563,6 +563,33 @@ class PhonePageTest {
     assertThat(releasesInPage()).containsExactly(NEXT_RELEASE);
   }
 
+  /** Over HTTP/1.1, the streams of six cached pages would take all of the browser's connections. */
+  @Test
+  void aPageInTheBackForwardCacheClosesItsEventStreamAndListensAgainOnReturn() throws Exception {
+    String user = phone.logInAsNew("returning");
+    phone.deliver(user, "Subject: Before", "Shows that the page is listening.");
+    browser.see(".row", "Before");
+    browser.run(
+        """
+        window.isSamePage = true;
+        const {close} = EventSource.prototype;
+        EventSource.prototype.close = function () {
+          sessionStorage.wasClosed = true;
+          close.call(this);
+        };
+        """);
+
+    browser.open(phone.front.origin() + "/page/none");
+    assertThat(browser.run("return !!sessionStorage.wasClosed")).as("closed").isEqualTo(true);
+
+    phone.deliver(user, "Subject: Meanwhile", "No page is listening.");
+    browser.run("history.back()");
+    browser.see(".row", "Meanwhile");
+    assertThat(browser.run("return !!window.isSamePage")).as("from the cache").isEqualTo(true);
+    phone.deliver(user, "Subject: Afterwards", "The page is listening again.");
+    browser.see(".row", "Afterwards");
+  }
+
   /** Otherwise the worker's updates in these tests would differ from those in a user's browser. */
   @Test
   void theDriverAttachesNoDebuggerToTheServiceWorker() throws Exception {
