@@ -306,5 +306,5 @@ export function listen(changed, look) {
   });
   // A page in the back/forward cache would keep its connection, and HTTP/1.1 has only six per host.
   window.onpagehide = () => mine.close();
-  window.onpageshow = ({persisted}) => persisted && listenAgain();
+  window.onpageshow = ({persisted}) => persisted && session && listenAgain();
 }

@@ -32,7 +32,7 @@ import {prepare} from './sanitize.js';
 import {enterSection, openSection, sectionView} from './sections.js';
 import {loadShared, noteChange} from './sharing/accounts.js';
 import {loadSnoozes} from './snooze.js';
-import {NOTIFICATIONS_CHOICE, claimStorage, eraseLoginData, wantsOfflineMail} from './storage.js';
+import {NOTIFICATIONS_CHOICE, claimStorage, eraseLoginData, isStorageOf, wantsOfflineMail} from './storage.js';
 import {loadScheduled} from './submissions.js';
 import {isSupportLink, restart, supportBannerView, supportLinkView} from './support.js';
 import {loadTexts, t} from './texts.js';
@@ -147,12 +147,24 @@ let user = '';
 function reloadForAnotherUser() {
   const isAnother = Boolean(user) && user !== userName();
   if (isAnother) {
-    abandonDrafts();
-    change({isIn: null});
-    history.replaceState(null, '', '#');
-    location.reload();
+    startAfresh();
   }
   return isAnother;
+}
+
+function startAfresh() {
+  abandonDrafts();
+  change({isIn: null});
+  history.replaceState(null, '', '#');
+  location.reload();
+}
+
+/** While the page was in the back/forward cache, its user may have logged out in another tab. */
+function checkLoginOnReturn(/** @type {PageTransitionEvent} */ event) {
+  if (event.persisted && user && !isStorageOf(user)) {
+    event.stopImmediatePropagation();
+    startAfresh();
+  }
 }
 
 let isDoubted = false;
@@ -362,6 +374,7 @@ addEventListener('resize', () => document.querySelector('.rows') && state.list &
 addEventListener('changed', changed);
 addEventListener('leaving', (event) => moveToNode(/** @type {CustomEvent} */ (event).detail));
 addEventListener('shut-out', shutOut);
+addEventListener('pageshow', checkLoginOnReturn);
 // What is typed for a form that is still loading must not run shortcuts.
 addEventListener('keydown', (event) => (composer || !state.letter) && pressed(event));
 addEventListener('online', () => {

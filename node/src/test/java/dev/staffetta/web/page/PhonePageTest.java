@@ -147,8 +147,9 @@ class PhonePageTest {
           "BackgroundService.setRecording",
           Map.of("service", "notifications", "shouldRecord", true));
       page.call("BackgroundService.startObserving", Map.of("service", "notifications"));
-      phone.goTo("#/settings");
+      openSettings();
       browser.click("[name=notifications]");
+      browser.see(".device", "only while webmail is open");
       deliverToWorker(page, phone.pushService.take());
       browser.see(".device", "even while webmail is closed");
       phone.inspect("phone-notifications");
@@ -287,7 +288,7 @@ class PhonePageTest {
     phone.deliver(user, "Subject: From September", "Old.");
     phone.goTo("#/search/September");
     browser.see(".row", "September");
-    phone.goTo("#/settings");
+    openSettings();
     browser.run(
         "PushManager.prototype.subscribe = () => { window.wasAsked = true; throw new Error(); }");
     browser.click("[name=notifications]");
@@ -391,8 +392,14 @@ class PhonePageTest {
     awaitErased();
   }
 
-  private static void keepOffline(String expectedCount) {
+  /** The identities load later, and push the cards below them down, so a click could miss. */
+  private static void openSettings() {
     phone.goTo("#/settings");
+    browser.see(".identities input");
+  }
+
+  private static void keepOffline(String expectedCount) {
+    openSettings();
     browser.click("[name=offline]");
     browser.see(".device", expectedCount);
   }
@@ -588,6 +595,17 @@ class PhonePageTest {
     assertThat(browser.run("return !!window.isSamePage")).as("from the cache").isEqualTo(true);
     phone.deliver(user, "Subject: Afterwards", "The page is listening again.");
     browser.see(".row", "Afterwards");
+  }
+
+  @Test
+  void aPageThatReturnsFromTheBackForwardCacheForAnotherUserIsReloaded() throws Exception {
+    phone.logInAsNew("departed");
+    browser.run("window.isSamePage = true");
+    browser.open(phone.front.origin() + "/page/none");
+    // What another user's login in another tab leaves.
+    browser.run("localStorage.setItem('staffetta-owner', 'other@example.com'); history.back()");
+    browser.see(".house");
+    browser.waitUntil("a reload", () -> browser.run("return !window.isSamePage").equals(true));
   }
 
   /** Otherwise the worker's updates in these tests would differ from those in a user's browser. */
