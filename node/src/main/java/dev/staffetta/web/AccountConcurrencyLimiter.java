@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +34,13 @@ final class AccountConcurrencyLimiter {
         account, releaseSlot -> request.get().whenComplete((answer, failure) -> releaseSlot.run()));
   }
 
+  /** Takes a slot until a request's response has left memory, or throws as {@link #acquire}. */
+  void acquire(AccountId account, RequestMemory memory) {
+    memory.onClose(acquire(account));
+  }
+
   /**
-   * Runs a request that keeps its slot until its response has left memory.
+   * Runs a request that keeps its slot until it gives it back.
    *
    * @param request receives the callback that releases the slot; the callback may be run twice, and
    *     need not be run if the request fails

@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.web.page.StaticAssets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,13 @@ final class AdminConsoleRoute extends WebRoute {
 
   AdminConsoleRoute(WebContext context, Route api) {
     super(context);
-    this.api = api;
+    // The API has its own limits on bodies.
+    this.api =
+        extractRequest(
+            request -> {
+              HttpGate.allowStreaming(request);
+              return api;
+            });
   }
 
   @Override

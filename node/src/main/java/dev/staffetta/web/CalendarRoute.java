@@ -2,9 +2,13 @@ package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.jmap.JmapIds;
+import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.ConflictException;
+import dev.staffetta.ports.groupware.GroupwareLimits;
 import dev.staffetta.web.calendar.CalendarApi;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,19 +68,16 @@ final class CalendarRoute extends JmapRoute {
   private CompletionStage<HttpResponse> run(WebLogin login, String operation, HttpRequest request) {
     AccountId user = login.account();
     CalendarApi api = portsOf(login).calendars();
-    return requestLimiter
-        .run(
-            user,
-            (Runnable releaseSlot) ->
-                JmapHttpResponses.read(
-                        request.entity(),
-                        context().settings().jmap().maxRequestSizeInBytes(),
-                        context())
-                    .thenCompose(
-                        json ->
-                            api.run(user, login.authority(), operation, requireAccount(user, json)))
-                    .thenApply(
-                        json -> JmapHttpResponses.json(json, CloseSignal.of(request), releaseSlot)))
+    RequestMemory memory = login.memory();
+    requestLimiter.acquire(user, memory);
+    return JmapHttpResponses.read(
+            request,
+            context().settings().jmap().maxRequestSizeInBytes(),
+            size -> Math.max(JmapJson.memoryFor(size), 2 * GroupwareLimits.memoryToParse(size)),
+            context())
+        .thenCompose(
+            json -> api.run(user, login.authority(), operation, requireAccount(user, json), memory))
+        .thenApply(json -> JmapHttpResponses.json(json, request))
         .exceptionallyCompose(
             failure ->
                 ConflictException.of(failure).isPresent()
@@ -103,6 +104,7 @@ final class CalendarRoute extends JmapRoute {
         .export(user, request.getUri().query().getOrElse("calendar", ""))
         .thenApply(
             file -> {
+              HttpGate.keepUntilSent(login.memory());
               Source<ByteString, ?> content =
                   Source.lazySource(
                       () -> {

@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import dev.staffetta.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -47,6 +48,19 @@ final class CloseSignal {
     }
     callback.run();
     return () -> {};
+  }
+
+  /** Closes a request's memory if the connection ends first. Running the result cancels that. */
+  Runnable closeAtEnd(RequestMemory memory) {
+    Runnable cancel =
+        listen(
+            () -> {
+              if (hasConnectionEnded) {
+                memory.close();
+              }
+            });
+    memory.onClose(cancel);
+    return cancel;
   }
 
   private synchronized void remove(Listener listener) {

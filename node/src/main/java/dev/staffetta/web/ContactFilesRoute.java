@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.contact.ContactAccount;
 import dev.staffetta.jmap.contact.ContactImport;
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.CollectionInfo;
 import dev.staffetta.ports.groupware.Selection;
@@ -18,6 +21,7 @@ import dev.staffetta.vcard.csv.ContactCsv;
 import dev.staffetta.vcard.csv.DateOrder;
 import java.nio.charset.Charset;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -35,8 +38,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Query;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * {@code /jmap/contacts/ACCOUNT/ID}: GET exports an address book or a card as vCard, and POST
@@ -47,13 +52,10 @@ final class ContactFilesRoute extends JmapRoute {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ByteString LINE_END = ByteString.fromString("\r\n");
 
-  /** A conversion takes seconds and ten times the file's size in memory, so one runs at a time. */
+  /** A conversion takes seconds of CPU time, so one runs at a time. */
   private static final Executor CONVERTER =
       Executors.newSingleThreadExecutor(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("contact-csv").build());
-
-  /** The bytes of all files that this node is reading or working on. */
-  private final Semaphore room = new Semaphore(3 * MAX_FILE_BYTES);
 
   private final AccountConcurrencyLimiter imports =
       new AccountConcurrencyLimiter("maxConcurrentImports", 2);
@@ -75,7 +77,13 @@ final class ContactFilesRoute extends JmapRoute {
                     authenticated(
                         login ->
                             concat(
-                                path("csv", () -> postFile(login, ContactFilesRoute::convert)),
+                                path(
+                                    "csv",
+                                    () ->
+                                        postFile(
+                                            login,
+                                            ContactCsv::memoryFor,
+                                            ContactFilesRoute::convert)),
                                 pathPrefix(account -> path(id -> transfer(login, account, id)))))));
   }
 
@@ -85,50 +93,73 @@ final class ContactFilesRoute extends JmapRoute {
         login,
         account ->
             concat(
-                get(() -> respondOrProblem(() -> export(account, id))),
+                get(() -> respondOrProblem(() -> export(login, account, id))),
                 postFile(
                     login,
+                    ContactImport::memoryFor,
                     (request, file) ->
-                        ContactImport.run(account, require(account.book(id)), file))));
+                        ContactImport.run(account, require(account.book(id)), file)
+                            .thenApply(json -> JmapHttpResponses.json(json, request)))));
   }
 
   private Route postFile(
-      WebLogin login, BiFunction<HttpRequest, ByteString, CompletionStage<ObjectNode>> handler) {
+      WebLogin login,
+      LongUnaryOperator expansion,
+      BiFunction<HttpRequest, ByteString, CompletionStage<HttpResponse>> handler) {
     return post(
         () ->
             extractRequest(
                 request ->
                     respondOrProblem(
-                        () ->
-                            imports.run(
-                                login.account(),
-                                (Runnable release) ->
-                                    withFile(request, file -> handler.apply(request, file))
-                                        .thenApply(
-                                            json ->
-                                                JmapHttpResponses.json(
-                                                    json, CloseSignal.of(request), release))))));
+                        () -> {
+                          imports.acquire(login.account(), login.memory());
+                          return JmapHttpResponses.readBytes(
+                                  request, MAX_FILE_BYTES, expansion, context())
+                              .thenCompose(file -> handler.apply(request, file));
+                        })));
   }
 
-  private CompletionStage<ObjectNode> withFile(
-      HttpRequest request, Function<ByteString, CompletionStage<ObjectNode>> handler) {
-    int size =
-        (int)
-            Math.min(
-                MAX_FILE_BYTES, request.entity().getContentLengthOption().orElse(MAX_FILE_BYTES));
-    if (!room.tryAcquire(size)) {
-      return CompletableFuture.failedStage(
-          new Refusal(Refusal.Code.UNAVAILABLE, "too many imports are running; try again later"));
-    }
-    return JmapHttpResponses.readBytes(request.entity(), size, context())
-        .thenCompose(handler)
-        .whenComplete((json, failure) -> room.release(size));
-  }
-
-  private static CompletionStage<ObjectNode> convert(HttpRequest request, ByteString file) {
+  private static CompletionStage<HttpResponse> convert(HttpRequest request, ByteString file) {
     ContactCsv.Options options = optionsOf(request.getUri().query());
-    return CompletableFuture.supplyAsync(
-        () -> JSON.valueToTree(ContactCsv.convert(file.toArrayUnsafe(), options)), CONVERTER);
+    return CompletableFuture.supplyAsync(() -> ContactCsv.convert(file, options), CONVERTER)
+        .thenApply(
+            result ->
+                HttpResponse.create()
+                    .withEntity(
+                        HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json(result))));
+  }
+
+  private static Source<ByteString, ?> json(ContactCsv.Result result) {
+    ObjectNode start =
+        JSON.createObjectNode()
+            .put("charset", result.charset())
+            .put("isUnicode", result.isUnicode())
+            .set("columns", JSON.valueToTree(result.columns()));
+    return Source.single(ByteString.fromArrayUnsafe(JmapJson.write(start)).dropRight(1))
+        .concatLazy(member("cards", result.cards()))
+        .concatLazy(member("problems", result.problems()))
+        .concatLazy(Source.single(ByteString.fromString("}")));
+  }
+
+  /** A further member of a JSON object: an array, whose items are made as the client reads. */
+  private static Source<ByteString, ?> member(String name, Iterable<?> items) {
+    return Source.unfoldAsync(
+            items.iterator(),
+            rest ->
+                CompletableFuture.supplyAsync(
+                    () -> nextItems(rest).map(bytes -> Pair.create(rest, bytes)), CONVERTER))
+        .intersperse(
+            ByteString.fromString(",\"" + name + "\":["),
+            ByteString.fromString(","),
+            ByteString.fromString("]"));
+  }
+
+  private static Optional<ByteString> nextItems(Iterator<?> items) {
+    ByteStringBuilder text = new ByteStringBuilder();
+    while (text.length() < RequestMemory.FREE_BYTES / 2 && items.hasNext()) {
+      text.putByte((byte) ',').putBytes(JmapJson.write(JSON.valueToTree(items.next())));
+    }
+    return text.isEmpty() ? Optional.empty() : Optional.of(text.result().drop(1));
   }
 
   private static ContactCsv.Options optionsOf(Query query) {
@@ -150,7 +181,8 @@ final class ContactFilesRoute extends JmapRoute {
     }
   }
 
-  private CompletionStage<HttpResponse> export(ContactAccount account, String id) {
+  private CompletionStage<HttpResponse> export(WebLogin login, ContactAccount account, String id) {
+    HttpGate.keepUntilSent(login.memory());
     Optional<CollectionInfo> book = account.book(id).map(VisibleCollection::info);
     if (book.isPresent()) {
       return completedFuture(

@@ -1,10 +1,8 @@
 package dev.staffetta.web;
 
 import dev.staffetta.dav.DavPaths;
-import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.migrate.dav.DavConnection;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.groupware.GroupwareLimits;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Set;
@@ -31,24 +29,13 @@ final class DavRoute extends WebRoute {
           "/.well-known/caldav/");
   private static final Set<String> METHODS_AT_ROOT = Set.of("OPTIONS", "PROPFIND", "REPORT");
 
-  /** Enough for the largest multiget of the largest objects, unless the heap is small. */
-  private static final long MIN_RESPONSE_BUDGET_BYTES =
-      Math.min(96 << 20, MemoryBudget.node().limitInBytes() / 3);
-
   private final DavService service;
   private final DavRequestQueue queue;
 
   DavRoute(WebContext context) {
     super(context);
     this.service = context.dav();
-    int maxRunning = context.settings().jmap().maxConcurrentRequests();
-    this.queue =
-        new DavRequestQueue(
-            MemoryBudget.node(),
-            maxRunning,
-            (long) maxRunning * GroupwareLimits.OBJECT_BYTES,
-            WebService.MEMORY_SHARE_BYTES,
-            Math.max(MIN_RESPONSE_BUDGET_BYTES, WebService.MEMORY_SHARE_BYTES));
+    this.queue = new DavRequestQueue(context.settings().jmap().maxConcurrentRequests());
   }
 
   /** For the HTTP parser, which ends the connection at a method that it does not know. */

@@ -65,7 +65,7 @@ final class DeletedMailRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> restore(WebLogin login, HttpRequest request) {
-    return JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+    return JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context())
         .thenCompose(
             json ->
                 portsOf(login)

@@ -2,6 +2,7 @@ package dev.staffetta.web;
 
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,11 +69,10 @@ final class Http2ResponseBudget {
       }
     }
 
-    /** Fails like a broken connection if there is no room. The route counts all but one chunk. */
+    /** Fails like a broken connection if there is no room. The gate counts all but one chunk. */
     void onResponse(int stream, HttpEntity body) {
       long size =
-          Math.min(
-              body.getContentLengthOption().orElse(Long.MAX_VALUE), ResponseChunker.CHUNK_SIZE);
+          Math.min(body.getContentLengthOption().orElse(Long.MAX_VALUE), RequestMemory.FREE_BYTES);
       // A push stream stays open, and holds next to nothing.
       if (body.getContentType().mediaType().equals(MediaTypes.TEXT_EVENT_STREAM) || size == 0) {
         return;

@@ -3,12 +3,14 @@ package dev.staffetta.web;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.staffetta.config.WebSettings;
+import dev.staffetta.listen.HttpGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.NoLogging;
@@ -214,6 +216,7 @@ final class HttpLayers {
     Function<HttpRequest, CompletionStage<HttpResponse>> abortable = abortable(handler, pending);
     SharedKillSwitch eviction = KillSwitches.shared("unread-responses");
     Http2ResponseBudget.Connection unread = responseBudget.new Connection(eviction::abort);
+    Semaphore mayWait = new Semaphore(1);
     Http2Limits limits =
         new Http2Limits(
             headerTimeout,
@@ -229,7 +232,7 @@ final class HttpLayers {
                   int stream = (Integer) request.getAttribute(STREAM_ID).orElseThrow();
                   unread.onRequest(stream);
                   return abortable
-                      .apply(request)
+                      .apply(request.addAttribute(HttpGate.MAY_WAIT, mayWait))
                       .thenApply(
                           response -> {
                             unread.onResponse(stream, response.entity());

@@ -35,19 +35,14 @@ final class JmapApiRoute extends JmapRoute {
                                 login ->
                                     extractRequest(
                                         request ->
-                                            respondOrProblem(
-                                                () ->
-                                                    requestLimiter.run(
-                                                        login.account(),
-                                                        releaseSlot ->
-                                                            answer(
-                                                                request, login, releaseSlot))))))));
+                                            respondOrProblem(() -> answer(request, login)))))));
   }
 
-  private CompletionStage<HttpResponse> answer(
-      HttpRequest request, WebLogin login, Runnable releaseSlot) {
+  private CompletionStage<HttpResponse> answer(HttpRequest request, WebLogin login) {
+
+    requestLimiter.acquire(login.account(), login.memory());
     return JmapHttpResponses.read(
-            request.entity(), context().settings().jmap().maxRequestSizeInBytes(), context())
+            request, context().settings().jmap().maxRequestSizeInBytes(), context())
         .thenCompose(
             json ->
                 context()
@@ -56,8 +51,6 @@ final class JmapApiRoute extends JmapRoute {
                         login,
                         CloseSignal.of(request),
                         RequestAbort.of(request)))
-        .thenApply(
-            response ->
-                JmapHttpResponses.json(response.json(), CloseSignal.of(request), releaseSlot));
+        .thenApply(response -> JmapHttpResponses.json(response.json(), request));
   }
 }

@@ -4,7 +4,6 @@ import dev.staffetta.jmap.BlobReadBudget;
 import dev.staffetta.jmap.JmapRequestException;
 import dev.staffetta.jmap.blob.BlobResolver;
 import dev.staffetta.jmap.contact.ContactBlobs;
-import dev.staffetta.jmap.contact.PhotoDownloads;
 import dev.staffetta.jmap.mail.EmailBlob;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
@@ -43,7 +42,6 @@ final class JmapDownloadRoute extends JmapRoute {
 
   private final AccountConcurrencyLimiter downloadLimiter =
       new AccountConcurrencyLimiter("maxConcurrentDownloads", MAX_CONCURRENT_DOWNLOADS);
-  private final PhotoDownloads photos = new PhotoDownloads();
 
   JmapDownloadRoute(WebContext context) {
     super(context);
@@ -117,9 +115,13 @@ final class JmapDownloadRoute extends JmapRoute {
     // The slot limits how many requests wait for memory.
     return CompletableFuture.completedFuture(user)
         .thenApply(this::acquireSlot)
-        .thenCompose(
-            releaseSlot ->
-                photos.open(user, read).whenComplete((photo, failure) -> releaseSlot.run()));
+        .thenCompose(releaseSlot -> read.get().whenComplete((photo, failure) -> releaseSlot.run()))
+        .thenApply(
+            photo -> {
+              login.memory().add(photo.flatMap(EmailBlob.OpenBlob::size).orElse(0L));
+              login.memory().trim(0);
+              return photo;
+            });
   }
 
   private ResponseEntity entity(WebLogin login, EmailBlob.OpenBlob blob, ContentType type) {

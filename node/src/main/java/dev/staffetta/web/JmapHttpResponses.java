@@ -1,24 +1,29 @@
 package dev.staffetta.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.JsonChunks;
+import dev.staffetta.jmap.JsonSizeEstimator;
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Refusal;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
+import java.util.function.LongUnaryOperator;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Builds the HTTP responses of the JMAP routes, and reads their JSON request bodies. */
@@ -37,7 +42,13 @@ final class JmapHttpResponses {
    * Reads a whole request body as JSON; an empty body is an empty object. Fails with {@link
    * JmapRequestException}.
    */
-  static CompletionStage<JsonNode> read(HttpEntity entity, long maxBytes, WebContext context) {
+  static CompletionStage<JsonNode> read(HttpRequest request, long maxBytes, WebContext context) {
+    return read(request, maxBytes, JmapJson::memoryFor, context);
+  }
+
+  static CompletionStage<JsonNode> read(
+      HttpRequest request, long maxBytes, LongUnaryOperator expansion, WebContext context) {
+    HttpEntity entity = request.entity();
     if (entity.isKnownEmpty()) {
       return CompletableFuture.completedStage(JmapJson.object());
     }
@@ -45,36 +56,35 @@ final class JmapHttpResponses {
       return CompletableFuture.failedStage(
           JmapRequestException.notJson("a request is of the type application/json"));
     }
-    return readBytes(entity, maxBytes, context).thenApply(bytes -> JmapJson.read(bytes.toArray()));
+    return readBytes(request, maxBytes, expansion, context)
+        .thenApply(bytes -> parse(bytes, HttpGate.memoryOf(request)));
+  }
+
+  /** Counts the tree in place of the text. */
+  static JsonNode parse(ByteString text, RequestMemory memory) {
+    JsonNode json = JmapJson.read(text.toArrayUnsafe());
+    memory.addUnconditionally(JsonSizeEstimator.heapOf(json) - text.size());
+    return json;
   }
 
   /** Reads a whole request body; fails with {@link JmapRequestException} if it is too large. */
   static CompletionStage<ByteString> readBytes(
-      HttpEntity entity, long maxBytes, WebContext context) {
-    return entity
-        .getDataBytes()
-        // A client that is still sending may never see the response, so an oversized body is
-        // drained up to twice the limit.
-        .limitWeighted(2 * maxBytes, bytes -> (long) bytes.size())
-        .completionTimeout(bodyTimeout(maxBytes, context))
-        .runFold(
-            Optional.of(ByteString.emptyByteString()),
-            (all, next) ->
-                all.map(before -> before.concat(next)).filter(bytes -> bytes.size() <= maxBytes),
-            context.system())
-        .exceptionally(
-            failure -> {
-              if (Stages.cause(failure) instanceof Refusal ended) {
-                throw ended;
-              }
-              throw isTimeout(failure)
-                  ? new Refusal(Refusal.Code.UNAVAILABLE, "timed out reading the request")
-                  : tooLarge(maxBytes);
-            })
-        .thenApply(all -> all.orElseThrow(() -> tooLarge(maxBytes)));
+      HttpRequest request, long maxBytes, LongUnaryOperator expansion, WebContext context) {
+    return HttpGate.read(
+            request,
+            maxBytes,
+            expansion,
+            bodyTimeout(maxBytes, context),
+            Materializer.matFromSystem(context.system()))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedStage(
+                    Refusal.of(failure).code() == Refusal.Code.TOOBIG
+                        ? tooLarge(maxBytes)
+                        : failure));
   }
 
-  private static JmapRequestException tooLarge(long maxBytes) {
+  static JmapRequestException tooLarge(long maxBytes) {
     return JmapRequestException.limit("maxSizeRequest", "at most " + maxBytes + " bytes");
   }
 
@@ -83,33 +93,23 @@ final class JmapHttpResponses {
     return context.settings().web().headerTimeout().plusSeconds(maxBytes / MIN_BYTES_PER_SECOND);
   }
 
-  private static boolean isTimeout(Throwable failure) {
-    return failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException;
-  }
-
   static HttpResponse json(StatusCode status, JsonNode json) {
     return of(status, ContentTypes.APPLICATION_JSON, json);
   }
 
-  /**
-   * Builds a JSON response that may be large.
-   *
-   * @param connection the close signal of the connection that it is sent on
-   * @param onReleased is run when the response is no longer in memory
-   */
-  static HttpResponse json(JsonNode json, CloseSignal connection, Runnable onReleased) {
-    ByteString bytes = ByteString.fromArrayUnsafe(JmapJson.write(json));
-    if (bytes.size() <= ResponseChunker.CHUNK_SIZE) {
-      onReleased.run();
-      return HttpResponse.create()
-          .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, bytes));
+  /** Builds a JSON response that may be large. The caller has counted the tree. */
+  static HttpResponse json(JsonNode json, HttpRequest request) {
+    JsonChunks rest = new JsonChunks(json);
+    ByteString first = rest.next();
+    if (!rest.hasNext()) {
+      return HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, first);
     }
+    HttpGate.memoryOf(request).trim(0);
     return HttpResponse.create()
         .withEntity(
-            HttpEntities.create(
+            HttpEntities.createChunked(
                 ContentTypes.APPLICATION_JSON,
-                bytes.size(),
-                ResponseChunker.of(bytes.size(), bytes::slice, connection, onReleased)));
+                Source.fromIterator(() -> rest).prepend(Source.single(first))));
   }
 
   /** The response to a request that is refused as a whole. */

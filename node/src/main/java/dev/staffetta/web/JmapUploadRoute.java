@@ -5,11 +5,13 @@ import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.contact.ContactAccount;
 import dev.staffetta.jmap.sharing.MailboxRights;
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.groupware.VisibleCollection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -41,8 +43,8 @@ final class JmapUploadRoute extends JmapRoute {
         () ->
             authenticated(
                 login ->
-                    extractRequestEntity(
-                        entity ->
+                    extractRequest(
+                        request ->
                             respondOrProblem(
                                 () ->
                                     refusalFor(login, accountId)
@@ -57,7 +59,7 @@ final class JmapUploadRoute extends JmapRoute {
                                                                 () ->
                                                                     storeUpload(
                                                                         login, accountId,
-                                                                        entity))))))));
+                                                                        request))))))));
   }
 
   /** Empty if the user may add mail or contacts to the account. */
@@ -88,7 +90,9 @@ final class JmapUploadRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> storeUpload(
-      WebLogin login, String accountId, RequestEntity entity) {
+      WebLogin login, String accountId, HttpRequest request) {
+    HttpGate.allowStreaming(request);
+    RequestEntity entity = request.entity();
     UploadHandler uploads = portsOf(login).uploads();
     long maxBytes = context().settings().jmap().maxUploadSizeInBytes();
     Source<ByteString, ?> bytes =

@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapRequestException;
+import dev.staffetta.jmap.JsonChunks;
 import dev.staffetta.jmap.server.JmapRequest;
 import dev.staffetta.jmap.server.PushStates;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.listen.BodySender;
+import dev.staffetta.memory.RequestGate;
+import dev.staffetta.memory.RequestMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +29,10 @@ import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgrade;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /** {@code /jmap/ws}: JMAP over a WebSocket (RFC 8887). */
 final class JmapWebSocketRoute extends JmapRoute {
@@ -87,7 +93,7 @@ final class JmapWebSocketRoute extends JmapRoute {
    */
   private sealed interface SocketEvent {
     /** The response to a request. */
-    record Response(Outgoing said) implements SocketEvent {}
+    record Response(Message said) implements SocketEvent {}
 
     /** The account's states have changed. */
     record StatesChanged(PushStates states) implements SocketEvent {}
@@ -101,12 +107,8 @@ final class JmapWebSocketRoute extends JmapRoute {
         implements SocketEvent {}
   }
 
-  /**
-   * A message to the client.
-   *
-   * @param onReleased is run when the message is no longer in memory
-   */
-  private record Outgoing(ObjectNode json, Runnable onReleased) {}
+  /** A message from the client, and the login that has its memory. */
+  private record Incoming(WebLogin login, Supplier<ByteString> text) {}
 
   /**
    * The changes that the client has subscribed to.
@@ -125,15 +127,29 @@ final class JmapWebSocketRoute extends JmapRoute {
     boolean eagerComplete = true;
     CloseSignal connection = CloseSignal.of(request);
     return Flow.of(Message.class)
-        .mapAsync(1, message -> reader.read(message, login.account(), connection))
+        .mapAsync(
+            1,
+            message -> {
+              WebLogin own = login.forRequest(RequestGate.node().open());
+              return reader
+                  .read(message, own, connection)
+                  .thenApply(text -> new Incoming(own, text));
+            })
         // A message that stalls closes the socket, and is not worth a line in the log.
         .onErrorComplete()
         // Inside a stage, where even a stack overflow only fails this socket.
         .mapAsyncUnordered(
             maxConcurrentRequests,
-            text ->
-                CompletableFuture.completedStage(text)
-                    .thenCompose(whole -> handleMessage(whole, login, connection)))
+            incoming ->
+                CompletableFuture.completedStage(incoming)
+                    .thenCompose(whole -> handleMessage(whole.text(), whole.login(), connection))
+                    .whenComplete(
+                        (event, failure) -> {
+                          if (!(event instanceof SocketEvent.Response response)
+                              || response.said().isStrict()) {
+                            incoming.login().memory().close();
+                          }
+                        }))
         .merge(
             StateChangeSource.of(context(), login, request)
                 .map(states -> (SocketEvent) new SocketEvent.StatesChanged(states)),
@@ -141,25 +157,35 @@ final class JmapWebSocketRoute extends JmapRoute {
         .via(login.<SocketEvent>endOfEvents())
         .statefulMap(
             () -> PushFilter.NONE, JmapWebSocketRoute::applyEvent, push -> Optional.empty())
-        .mapConcat(outgoing -> outgoing.map(List::of).orElse(List.of()))
-        .map(outgoing -> message(outgoing, connection));
+        .mapConcat(outgoing -> outgoing.map(List::of).orElse(List.of()));
   }
 
-  private static Message message(Outgoing outgoing, CloseSignal connection) {
-    String text = new String(JmapJson.write(outgoing.json()), StandardCharsets.UTF_8);
-    if (text.length() <= ResponseChunker.CHUNK_SIZE) {
-      outgoing.onReleased().run();
-      return TextMessage.create(text);
+  private static Message message(ObjectNode json) {
+    return TextMessage.create(new String(JmapJson.write(json), StandardCharsets.UTF_8));
+  }
+
+  /** A large response keeps its memory until it has been sent. */
+  private Message message(ObjectNode json, RequestMemory memory, CloseSignal connection) {
+    JsonChunks rest = new JsonChunks(json);
+    ByteString first = rest.next();
+    if (!rest.hasNext()) {
+      return TextMessage.create(first.utf8String());
     }
+    memory.trim(0);
+    connection.closeAtEnd(memory);
     return TextMessage.create(
-        ResponseChunker.of(text.length(), text::substring, connection, outgoing.onReleased()));
+        BodySender.of(
+                Source.fromIterator(() -> rest).prepend(Source.single(first)),
+                memory,
+                Materializer.matFromSystem(context().system()))
+            .map(ByteString::utf8String));
   }
 
   private CompletionStage<SocketEvent> handleMessage(
-      Supplier<String> text, WebLogin login, CloseSignal connection) {
+      Supplier<ByteString> text, WebLogin login, CloseSignal connection) {
     Optional<String> id = Optional.empty();
     try {
-      JsonNode json = JmapJson.read(text.get().getBytes(StandardCharsets.UTF_8));
+      JsonNode json = JmapHttpResponses.parse(text.get(), login.memory());
       id = Optional.ofNullable(json.path("id").textValue());
       return switch (json.path("@type").asText()) {
         case "Request" -> answer(json, id, login, connection);
@@ -170,7 +196,7 @@ final class JmapWebSocketRoute extends JmapRoute {
         default -> throw JmapRequestException.notRequest("@type is none of RFC 8887 4.3");
       };
     } catch (JmapRequestException e) {
-      return CompletableFuture.completedStage(error(e, id));
+      return CompletableFuture.completedStage(error(e, id, login, connection));
     }
   }
 
@@ -185,36 +211,26 @@ final class JmapWebSocketRoute extends JmapRoute {
 
   private CompletionStage<SocketEvent> answer(
       JsonNode json, Optional<String> id, WebLogin login, CloseSignal connection) {
-    AccountId account = login.account();
-    return requestLimiter.run(
-        account,
-        onReleased ->
-            context()
-                .process(JmapRequest.read(json), login, connection, new RequestAbort())
-                .thenApply(
-                    response -> {
-                      ObjectNode responseJson = response.json().put("@type", "Response");
-                      id.ifPresent(request -> responseJson.put("requestId", request));
-                      // The socket may close before the response is sent.
-                      Runnable unregister = connection.listen(onReleased);
-                      return new SocketEvent.Response(
-                          new Outgoing(
-                              responseJson,
-                              () -> {
-                                unregister.run();
-                                onReleased.run();
-                              }));
-                    }));
+    requestLimiter.acquire(login.account(), login.memory());
+    return context()
+        .process(JmapRequest.read(json), login, connection, new RequestAbort())
+        .thenApply(
+            response -> {
+              ObjectNode responseJson = response.json().put("@type", "Response");
+              id.ifPresent(request -> responseJson.put("requestId", request));
+              return new SocketEvent.Response(message(responseJson, login.memory(), connection));
+            });
   }
 
-  private static SocketEvent error(JmapRequestException error, Optional<String> id) {
+  private SocketEvent error(
+      JmapRequestException error, Optional<String> id, WebLogin login, CloseSignal connection) {
     ObjectNode errorJson = error.json().put("@type", "RequestError");
     id.ifPresentOrElse(
         request -> errorJson.put("requestId", request), () -> errorJson.putNull("requestId"));
-    return new SocketEvent.Response(new Outgoing(errorJson, () -> {}));
+    return new SocketEvent.Response(message(errorJson, login.memory(), connection));
   }
 
-  private static Pair<PushFilter, Optional<Outgoing>> applyEvent(
+  private static Pair<PushFilter, Optional<Message>> applyEvent(
       PushFilter push, SocketEvent event) {
     if (event instanceof SocketEvent.Response answer) {
       return Pair.create(push, Optional.of(answer.said()));
@@ -236,8 +252,6 @@ final class JmapWebSocketRoute extends JmapRoute {
         next,
         next.currentStates()
             .changeSince(before, next.types())
-            .map(
-                change ->
-                    new Outgoing(change.put("pushState", next.currentStates().id()), () -> {})));
+            .map(change -> message(change.put("pushState", next.currentStates().id()))));
   }
 }

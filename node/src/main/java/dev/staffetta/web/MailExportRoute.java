@@ -1,5 +1,6 @@
 package dev.staffetta.web;
 
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.archive.ZipExport;
 import dev.staffetta.model.AccountId;
@@ -37,13 +38,13 @@ final class MailExportRoute extends JmapRoute {
                 () ->
                     respondOrProblem(
                         () ->
-                            portsOf(login)
-                                .export()
-                                .thenApply(frames -> response(login.account(), frames)))));
+                            portsOf(login).export().thenApply(frames -> response(login, frames)))));
   }
 
   /** An export counts as running only once its body is read, which never happens for HEAD. */
-  private HttpResponse response(AccountId account, Source<Frame, NotUsed> frames) {
+  private HttpResponse response(WebLogin login, Source<Frame, NotUsed> frames) {
+    AccountId account = login.account();
+    HttpGate.keepUntilSent(login.memory());
     Source<ByteString, ?> zip =
         Source.lazyCompletionStageSource(
             () ->

@@ -53,7 +53,7 @@ abstract class OwnAccountRoute extends JmapRoute {
         request ->
             respondOrProblem(
                 () ->
-                    JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+                    JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context())
                         .thenCompose(json -> handler.apply(request, json))));
   }
 

@@ -80,6 +80,6 @@ final class PasswordLinkRoute extends JmapRoute {
   }
 
   private CompletionStage<JsonNode> body(HttpRequest request) {
-    return JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context());
+    return JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context());
   }
 }

@@ -1,6 +1,8 @@
 package dev.staffetta.web;
 
 import com.google.common.base.Ticker;
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.CollectionInfo;
@@ -84,11 +86,14 @@ final class PublishedCalendarRoute extends WebRoute {
     if (request.method().equals(HttpMethods.HEAD)) {
       return response.withEntity(HttpEntities.createChunked(CALENDAR, Source.empty()));
     }
+    RequestMemory memory = HttpGate.memoryOf(request);
+    HttpGate.keepUntilSent(memory);
     return limiter
         .admitDownload(client(request), calendar.id().account(), calendar.sizeInBytes())
         .map(
             release ->
-                feed.content()
+                feed.reader()
+                    .apply(memory::reserve)
                     .completionTimeout(FeedLimiter.DOWNLOAD_TIMEOUT)
                     .watchTermination(
                         (unused, ended) -> ended.whenComplete((done, failure) -> release.run())))

@@ -78,7 +78,7 @@ final class RecoveryRoute extends JmapRoute {
         request ->
             respondOrProblem(
                 () ->
-                    JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+                    JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context())
                         .thenCompose(json -> handler.apply(json, LoginRoute.client(request)))));
   }
 }

@@ -97,7 +97,7 @@ final class SingleSignOnRoute extends JmapRoute {
   private Route begin(HttpRequest request) {
     return respondOrProblem(
         () ->
-            JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+            JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context())
                 .thenCompose(
                     json ->
                         service()

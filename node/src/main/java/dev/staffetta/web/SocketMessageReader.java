@@ -1,14 +1,21 @@
 package dev.staffetta.web;
 
+import dev.staffetta.async.Stages;
+import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapRequestException;
-import dev.staffetta.model.AccountId;
+import dev.staffetta.listen.BodyReader;
+import dev.staffetta.model.Refusal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Collects the text of WebSocket messages, within limits. A message has a maximum size and a
@@ -31,53 +38,52 @@ final class SocketMessageReader {
   /**
    * Reads a message to its end.
    *
+   * @param login that of this message
    * @return gives the text, or throws {@link JmapRequestException}; the text counts against the
    *     account until then. Fails, and so closes the socket, when the message stalls
    */
-  CompletionStage<Supplier<String>> read(
-      Message message, AccountId account, CloseSignal connection) {
+  CompletionStage<Supplier<ByteString>> read(
+      Message message, WebLogin login, CloseSignal connection) {
     if (!message.isText()) {
       return refuse(message.asBinaryMessage().getStreamedData(), notText());
     }
     Source<String, ?> fragments = message.asTextMessage().getStreamedText();
-    if (message.isStrict()) {
-      // A strict message arrived in one network read, so it is small.
-      return collect(fragments)
-          .thenApply(text -> () -> text.orElseThrow(SocketMessageReader::notText));
-    }
+    Runnable release;
     try {
-      return bufferLimiter.run(
-          account,
-          release ->
-              collect(fragments).thenApply(text -> releaseOnRead(text, release, connection)));
+      // A strict message arrived in one network read, so it is small.
+      release = message.isStrict() ? () -> {} : bufferLimiter.acquire(login.account());
     } catch (JmapRequestException tooMany) {
       return refuse(fragments, tooMany);
     }
+    login.memory().onClose(release);
+    // Once its calls have started, a request keeps its memory until they end.
+    Runnable keepMemory = connection.closeAtEnd(login.memory());
+    return new BodyReader(login.memory(), maxLength, JmapJson::memoryFor, Optional.empty())
+        .read(
+            withDeadline(fragments).map(ByteString::fromString),
+            OptionalLong.empty(),
+            Materializer.matFromSystem(context.system()))
+        .<Supplier<ByteString>>thenApply(
+            text ->
+                () -> {
+                  keepMemory.run();
+                  release.run();
+                  return text;
+                })
+        .exceptionallyCompose(
+            failure -> {
+              login.memory().close();
+              return Stages.cause(failure) instanceof Refusal refusal
+                  ? refuse(
+                      Source.empty(),
+                      refusal.code() == Refusal.Code.TOOBIG
+                          ? notText()
+                          : JmapRequestException.unavailable(refusal.getMessage()))
+                  : CompletableFuture.failedStage(failure);
+            });
   }
 
-  private static Supplier<String> releaseOnRead(
-      Optional<String> text, Runnable release, CloseSignal connection) {
-    Runnable unregister = connection.listen(release);
-    return () -> {
-      unregister.run();
-      release.run();
-      return text.orElseThrow(SocketMessageReader::notText);
-    };
-  }
-
-  /** Joins the fragments of a message; empty if it is too long. */
-  private CompletionStage<Optional<String>> collect(Source<String, ?> fragments) {
-    return withDeadline(fragments)
-        .runFold(
-            Optional.of(new StringBuilder()),
-            (all, next) ->
-                all.filter(text -> next.length() <= maxLength - text.length())
-                    .map(text -> text.append(next)),
-            context.system())
-        .thenApply(all -> all.map(StringBuilder::toString));
-  }
-
-  private <T> CompletionStage<Supplier<String>> refuse(
+  private <T> CompletionStage<Supplier<ByteString>> refuse(
       Source<T, ?> fragments, JmapRequestException error) {
     return withDeadline(fragments)
         .runWith(Sink.ignore(), context.system())

@@ -30,7 +30,7 @@ final class SupportRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> open(HttpRequest request) {
-    return JmapHttpResponses.read(request.entity(), MAX_REQUEST_BYTES, context())
+    return JmapHttpResponses.read(request, MAX_REQUEST_BYTES, context())
         .thenCompose(json -> context().access().support().redeem(json.path("token").asText()))
         .thenApply(
             session ->

@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.dav.server.DavServer;
+import dev.staffetta.groupwareaccess.ReservedReads;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.migrate.ExportStream;
@@ -15,7 +16,6 @@ import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.CollectionKind;
-import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.undelete.DeletedItems;
@@ -34,7 +34,7 @@ import org.apache.pekko.stream.javadsl.Source;
 record UserPorts(WebContext context, WebLogin login) {
 
   JmapPorts jmap() {
-    return context.ports().guardedBy(login.guard());
+    return context.ports().reserving(login.memory()).guardedBy(login.guard());
   }
 
   UploadHandler uploads() {
@@ -42,7 +42,7 @@ record UserPorts(WebContext context, WebLogin login) {
   }
 
   DavServer dav() {
-    return context.dav().server().guardedBy(login.guard());
+    return context.dav().server().guardedBy(login.guard(), login.memory());
   }
 
   AppPasswords appPasswords() {
@@ -68,7 +68,7 @@ record UserPorts(WebContext context, WebLogin login) {
   CalendarApi calendars() {
     requireCalendars();
     return new CalendarApi(
-        bind(Groupware.class, context.ports().groupware()),
+        jmap().groupware(),
         bind(Scheduling.class, context.access().scheduling()),
         bind(Sharing.class, context.ports().sharing()),
         bind(CalendarLinks.class, context.access().calendarLinks()));
@@ -97,7 +97,10 @@ record UserPorts(WebContext context, WebLogin login) {
             context.importedUidls(),
             ports.directory(),
             ports.accountData(),
-            bind(GroupwareStore.class, context.access().groupwareStore()))
+            bind(
+                GroupwareStore.class,
+                ReservedReads.of(
+                    GroupwareStore.class, context.access().groupwareStore(), login.memory())))
         .of(login.account(), kind -> kind == CollectionKind.ADDRESS_BOOK || reachesCalendars());
   }
 

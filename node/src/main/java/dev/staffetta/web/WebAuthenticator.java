@@ -5,6 +5,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.BrowserSessions;
@@ -87,6 +88,10 @@ public final class WebAuthenticator {
    * credentials.
    */
   CompletionStage<WebLogin> authenticate(HttpRequest request) {
+    return identify(request).thenApply(login -> login.forRequest(HttpGate.memoryOf(request)));
+  }
+
+  private CompletionStage<WebLogin> identify(HttpRequest request) {
     Optional<InetAddress> client =
         request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
     if (client.isEmpty()) {

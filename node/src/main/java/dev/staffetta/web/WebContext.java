@@ -151,7 +151,7 @@ public record WebContext(
       JmapRequest request, WebLogin login, CloseSignal connection, RequestAbort abort) {
     CompletionStage<JmapResponse> processed =
         processor
-            .guardedBy(login.guard())
+            .guardedBy(login.guard(), login.memory())
             .process(request, login.account(), login.authority(), "", abort.fired());
     // The signal also fires when the server stops, and running requests are then answered in full.
     Runnable stopListening =

@@ -1,6 +1,7 @@
 package dev.staffetta.web;
 
 import dev.staffetta.listen.StreamedBodies;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.ports.Accounts.AuthenticatedSession;
@@ -21,7 +22,8 @@ public final class WebLogin {
   private final Authority authority;
   private final Optional<Long> recheckAtNanos;
   private final boolean isBrowserSession;
-  private final AuthorityGuard guard = new AuthorityGuard();
+  private final AuthorityGuard guard;
+  private final RequestMemory memory;
 
   /**
    * Creates a login for verified credentials.
@@ -35,6 +37,27 @@ public final class WebLogin {
     this.recheckAtNanos =
         session.recheckAfter().map(interval -> System.nanoTime() + interval.toNanos());
     this.isBrowserSession = isBrowserSession;
+    this.guard = new AuthorityGuard();
+    this.memory = RequestMemory.unlimited();
+  }
+
+  private WebLogin(WebLogin shared, RequestMemory memory) {
+    this.account = shared.account;
+    this.authority = shared.authority;
+    this.recheckAtNanos = shared.recheckAtNanos;
+    this.isBrowserSession = shared.isBrowserSession;
+    this.guard = shared.guard;
+    this.memory = memory;
+  }
+
+  /** This login for one request, whose memory then counts as the account's. */
+  WebLogin forRequest(RequestMemory requestMemory) {
+    requestMemory.setOwner(account.key());
+    return new WebLogin(this, requestMemory);
+  }
+
+  RequestMemory memory() {
+    return memory;
   }
 
   public AccountId account() {

@@ -4,6 +4,7 @@ import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.WebSettings;
 import dev.staffetta.jmap.snooze.SnoozeScheduler;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.listen.SessionFactory;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.setup.InvitationService;
@@ -37,8 +38,8 @@ import org.apache.pekko.util.ByteString;
 
 /** Serves HTTP on a listener's connections, in the version that each client chooses. */
 public final class WebService implements SessionFactory {
-  /** The limit for each kind of HTTP body, so that slow clients cannot fill the memory budget. */
-  static final long MEMORY_SHARE_BYTES = MemoryBudget.node().limitInBytes() / 5;
+  /** The limit for unread HTTP/2 responses, so that slow clients cannot fill the memory budget. */
+  private static final long MEMORY_SHARE_BYTES = MemoryBudget.node().limitInBytes() / 5;
 
   private static final String HTTP2 = "h2";
 
@@ -93,7 +94,7 @@ public final class WebService implements SessionFactory {
     Function<HttpRequest, CompletionStage<HttpResponse>> routeHandler =
         new Cors(settings.origins())
             .around(
-                timeout.around(new RootRoute(context, routes).route().handler(context.system())));
+                timeout.around(gated(new RootRoute(context, routes).route(), context.system())));
     return new WebService(
         settings,
         new HttpLayers(context.system().classicSystem(), settings, MEMORY_SHARE_BYTES),
@@ -116,7 +117,25 @@ public final class WebService implements SessionFactory {
     return new WebService(
         settings,
         new HttpLayers(system.classicSystem(), settings, MEMORY_SHARE_BYTES),
-        timeout.around(route.handler(system)));
+        timeout.around(gated(route, system)));
+  }
+
+  /** A connection may end before the body of its response has started. */
+  private static Function<HttpRequest, CompletionStage<HttpResponse>> gated(
+      Route route, ActorSystem<?> system) {
+    Function<HttpRequest, CompletionStage<HttpResponse>> handler = route.handler(system);
+    return HttpGate.around(
+        request ->
+            handler
+                .apply(request)
+                .thenApply(
+                    response -> {
+                      if (!response.entity().isStrict()) {
+                        CloseSignal.of(request).closeAtEnd(HttpGate.memoryOf(request));
+                      }
+                      return response;
+                    }),
+        Materializer.matFromSystem(system));
   }
 
   /** The server does this for itself, so it uses the ports without a guard. */

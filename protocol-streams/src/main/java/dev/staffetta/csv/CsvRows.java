@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Reads the rows of a text, without the blank ones. Not thread-safe. */
 public final class CsvRows extends AbstractIterator<CsvRows.Row> {
+  /** So much of a row is read to find its end. */
+  public static final int MAX_SCANNED_LENGTH = 2 << 20;
+
   private static final int MAX_LINES_PER_ROW = 5000;
   private static final int MAX_ROW_LENGTH = 256 << 10;
 
@@ -28,10 +31,11 @@ public final class CsvRows extends AbstractIterator<CsvRows.Row> {
   /** How much may be read twice because of stray quotes, so that the work stays linear. */
   private long rereadAllowance;
 
-  public CsvRows(String text, char separator) {
-    this.lines = text.lines().iterator();
+  /** Reads lines that have about {@code length} characters in all. */
+  public CsvRows(Iterator<String> lines, long length, char separator) {
+    this.lines = lines;
     this.separator = separator;
-    this.rereadAllowance = 2L * text.length();
+    this.rereadAllowance = 2 * length;
   }
 
   @Override
@@ -60,12 +64,15 @@ public final class CsvRows extends AbstractIterator<CsvRows.Row> {
   private String readRow() {
     Deque<String> row = new ArrayDeque<>();
     CsvSyntax.Quoting quoting;
+    long length = 0;
     do {
       row.add(unread.isEmpty() ? lines.next() : unread.pop());
+      length += row.getLast().length();
       quoting = CsvSyntax.quoting(row.getLast(), separator, row.size() > 1);
     } while (quoting == CsvSyntax.Quoting.OPEN
         && hasLine()
         && row.size() < MAX_LINES_PER_ROW
+        && length < MAX_SCANNED_LENGTH
         && rereadAllowance > 0);
     while (quoting != CsvSyntax.Quoting.CLOSED && row.size() > 1) {
       rereadAllowance -= row.getLast().length() + 1;

@@ -1,5 +1,7 @@
 package dev.staffetta.dav;
 
+import dev.staffetta.groupwareaccess.ReservedReads;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.Quotas;
@@ -22,10 +24,10 @@ public record DavPorts(
     Executor executor,
     Materializer materializer) {
 
-  /** The ports for one login, which work only while that holds. */
-  public DavPorts guardedBy(AuthorityGuard guard) {
+  /** The ports for one request of a login, which work only while that holds. */
+  public DavPorts guardedBy(AuthorityGuard guard, RequestMemory memory) {
     return new DavPorts(
-        guard.bind(Groupware.class, groupware),
+        guard.bind(Groupware.class, ReservedReads.of(Groupware.class, groupware, memory)),
         guard.bind(Sharing.class, sharing),
         guard.bind(Quotas.class, quotas),
         new DisplayNames(guard.bind(AccountDataStore.class, displayNames.accountData())),

@@ -43,8 +43,18 @@ public record DavRequest(String method, String path, Map<String, String> headers
 
   /** An estimate of the heap that the parsed body takes, and a response may keep. */
   public long parsedSizeInBytes() {
-    long nodes = Math.min(body.size() / "<a/>".length(), MAX_REPORT_NODES);
-    return method.equals("PUT") ? 0 : 2L * body.size() + nodes * BYTES_PER_NODE;
+    return method.equals("PUT") ? 0 : xmlTreeSize(body.size());
+  }
+
+  /** The memory that the work on a body takes. */
+  public static long memoryFor(String method, long bodyBytes) {
+    return method.equals("PUT")
+        ? GroupwareLimits.memoryToParse(bodyBytes)
+        : 4 * bodyBytes + xmlTreeSize(bodyBytes);
+  }
+
+  private static long xmlTreeSize(long bodyBytes) {
+    return 2 * bodyBytes + Math.min(bodyBytes / "<a/>".length(), MAX_REPORT_NODES) * BYTES_PER_NODE;
   }
 
   /** 0, 1 or {@link #INFINITY} (RFC 4918 10.2). */

@@ -47,6 +47,16 @@ public final class ResponseMemory {
     addPage(items.stream().mapToLong(sizeInBytes).sum());
   }
 
+  /** Counts the pages of a long response in advance, while a refusal can still set its status. */
+  public void addRemainingPages() {
+    long growth;
+    synchronized (this) {
+      growth = BUFFERED_PAGES * largestPageBytes - bufferedBytes;
+      bufferedBytes += growth;
+    }
+    add(growth);
+  }
+
   public static long sizeOf(ObjectInfo object) {
     ObjectIndex index = object.index();
     return BYTES_PER_OBJECT

@@ -12,6 +12,7 @@ import dev.staffetta.ports.groupware.CollectionInfo;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.Groupware;
+import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.ObjectInfo;
 import dev.staffetta.ports.groupware.Permission;
 import dev.staffetta.ports.groupware.Selection;
@@ -153,19 +154,23 @@ public final class GuardedGroupware implements Groupware {
 
   @Override
   public CompletionStage<Slice<StoredObject>> read(
-      AccountId user, AccountId owner, Selection selection, String cursor) {
+      AccountId user,
+      AccountId owner,
+      Selection selection,
+      String cursor,
+      GroupwareStore.Room room) {
     return checked(
         user,
         owner,
         () ->
             ports
                 .store()
-                .read(user, selection, cursor)
+                .read(user, selection, cursor, room)
                 .thenApply(slice -> shown(slice, any -> true, ObjectView::forOwner)),
         view ->
             ports
                 .storeOf(owner)
-                .read(view.owner(), view.check(selection), cursor)
+                .read(view.owner(), view.check(selection), cursor, room)
                 .thenApplyAsync(
                     slice ->
                         shown(

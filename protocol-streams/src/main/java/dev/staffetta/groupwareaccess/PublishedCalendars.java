@@ -14,6 +14,7 @@ import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.CalendarLinks;
 import dev.staffetta.ports.groupware.CollectionInfo;
 import dev.staffetta.ports.groupware.CollectionKind;
+import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Selection;
 import dev.staffetta.ports.groupware.Slice;
 import dev.staffetta.ports.groupware.StoredObject;
@@ -219,14 +220,16 @@ GEO URL CATEGORIES COLOR PRIORITY PERCENT-COMPLETE RELATED-TO"""
   private Feed feed(CollectionInfo calendar, StoredLink link) {
     return new Feed(
         calendar,
-        Source.lazySource(() -> content(calendar, link))
-            .mapMaterializedValue(started -> NotUsed.getInstance()));
+        room ->
+            Source.lazySource(() -> content(calendar, link, room))
+                .mapMaterializedValue(started -> NotUsed.getInstance()));
   }
 
-  private Source<ByteString, NotUsed> content(CollectionInfo calendar, StoredLink link) {
+  private Source<ByteString, NotUsed> content(
+      CollectionInfo calendar, StoredLink link, GroupwareStore.Room room) {
     CalendarJoiner joiner = new CalendarJoiner(calendar.displayName());
     Selection all = new Selection.All(calendar.number());
-    return Slice.stream(cursor -> ports.store().read(calendar.id().account(), all, cursor))
+    return Slice.stream(cursor -> ports.store().read(calendar.id().account(), all, cursor, room))
         .groupedWeighted(CHUNK_BYTES, object -> (long) object.body().size())
         .mapAsync(
             1,

@@ -19,7 +19,7 @@ import java.util.UUID;
  */
 public record CalendarFile(
     Optional<String> name, Optional<String> color, List<CalendarObject> objects, int skipped) {
-  private static final int MAX_ELEMENTS = 2_000_000;
+  private static final int MAX_ELEMENTS = 500_000;
   private static final int MAX_ITEMS = 200_000;
   private static final int MAX_ZONE_BYTES = 64 << 10;
 

@@ -1,6 +1,7 @@
 package dev.staffetta.jmap;
 
 import dev.staffetta.config.JmapSettings;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionStage;
  * @param using the capabilities that the client declared
  * @param authority on whose behalf the calls run
  * @param readBudget the bytes of blobs that the request may still read
+ * @param memory counts a large response while it is built; the processor counts the finished one
  */
 public record JmapCallContext(
     Access access,
@@ -27,7 +29,8 @@ public record JmapCallContext(
     CreatedIds created,
     List<String> using,
     Authority authority,
-    BlobReadBudget readBudget) {
+    BlobReadBudget readBudget,
+    RequestMemory memory) {
   public JmapCallContext {
     using = List.copyOf(using);
   }
@@ -48,7 +51,8 @@ public record JmapCallContext(
         created,
         using,
         Authority.ofAccount(account, Authority.OWN_PASSWORD),
-        BlobReadBudget.of(settings));
+        BlobReadBudget.of(settings),
+        RequestMemory.unlimited());
   }
 
   /** The JMAP id of the account; an address is not a valid id (RFC 8620 1.2). */
@@ -98,7 +102,7 @@ public record JmapCallContext(
   /** This context with an access that the caller has checked. */
   public JmapCallContext with(Access other) {
     return new JmapCallContext(
-        other, unrestrictedPorts, settings, uploads, created, using, authority, readBudget);
+        other, unrestrictedPorts, settings, uploads, created, using, authority, readBudget, memory);
   }
 
   /** This context for filing a message that has been sent, whatever becomes of the login. */
@@ -111,7 +115,8 @@ public record JmapCallContext(
         created,
         using,
         authority,
-        readBudget);
+        readBudget,
+        memory);
   }
 
   /** This context for the source account of a {@code /copy} method (RFC 8620 5.4). */

@@ -34,10 +34,11 @@ public final class JmapJson {
    */
   public static final int MAX_TOKENS = 300_000;
 
+  private static final int BYTES_PER_TOKEN = 84;
   private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_NUMBER_LENGTH = 40;
 
-  private static final ObjectMapper MAPPER =
+  static final ObjectMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
@@ -65,6 +66,14 @@ public final class JmapJson {
               : one.equals(other) ? 0 : 1;
 
   private JmapJson() {}
+
+  /**
+   * The memory to parse a request and to work on it: copies of its strings, and its tree, in which
+   * two bytes of text can become a token of {@value #BYTES_PER_TOKEN}.
+   */
+  public static long memoryFor(long sizeInBytes) {
+    return 6 * sizeInBytes + Math.min(sizeInBytes / 2, MAX_TOKENS) * BYTES_PER_TOKEN;
+  }
 
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();

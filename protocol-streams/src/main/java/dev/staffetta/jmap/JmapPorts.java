@@ -1,5 +1,7 @@
 package dev.staffetta.jmap;
 
+import dev.staffetta.groupwareaccess.ReservedReads;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Accounts;
@@ -83,6 +85,18 @@ public record JmapPorts(
    */
   public JmapPorts limitedTo(Access access, boolean tracksShareWith) {
     return restriction.apply(this, access, tracksShareWith);
+  }
+
+  /** The ports for one request, which reserves memory for the cards that it reads. */
+  public JmapPorts reserving(RequestMemory memory) {
+    return replacing(
+        new PortMapper() {
+          @Override
+          public <T> T apply(Class<T> type, T port) {
+            return type == Groupware.class ? ReservedReads.of(type, port, memory) : port;
+          }
+        },
+        submission);
   }
 
   /** The ports for one login, which work only while that holds. */

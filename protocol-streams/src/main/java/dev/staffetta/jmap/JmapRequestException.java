@@ -24,17 +24,19 @@ public final class JmapRequestException extends RuntimeException {
 
   /** The request uses a capability that this server does not support. */
   public static JmapRequestException unknownCapability(String detail) {
-    return new JmapRequestException("unknownCapability", 400, Optional.empty(), detail);
+    return new JmapRequestException(
+        ERROR_TYPE_PREFIX + "unknownCapability", 400, Optional.empty(), detail);
   }
 
   /** The body is not JSON, or its content type is wrong. */
   public static JmapRequestException notJson(String detail) {
-    return new JmapRequestException("notJSON", 400, Optional.empty(), detail);
+    return new JmapRequestException(ERROR_TYPE_PREFIX + "notJSON", 400, Optional.empty(), detail);
   }
 
   /** The body is JSON but not a Request object. */
   public static JmapRequestException notRequest(String detail) {
-    return new JmapRequestException("notRequest", 400, Optional.empty(), detail);
+    return new JmapRequestException(
+        ERROR_TYPE_PREFIX + "notRequest", 400, Optional.empty(), detail);
   }
 
   /**
@@ -43,7 +45,12 @@ public final class JmapRequestException extends RuntimeException {
    * @param name the limit's name in the session object, such as {@code maxSizeRequest}
    */
   public static JmapRequestException limit(String name, String detail) {
-    return new JmapRequestException("limit", 400, Optional.of(name), detail);
+    return new JmapRequestException(ERROR_TYPE_PREFIX + "limit", 400, Optional.of(name), detail);
+  }
+
+  /** A temporary error, for which JMAP has no type of its own (RFC 7807 4.2). */
+  public static JmapRequestException unavailable(String detail) {
+    return new JmapRequestException("about:blank", 503, Optional.empty(), detail);
   }
 
   /** The HTTP status code. */
@@ -54,10 +61,7 @@ public final class JmapRequestException extends RuntimeException {
   /** The problem details. */
   public ObjectNode json() {
     ObjectNode json =
-        JmapJson.object()
-            .put("type", ERROR_TYPE_PREFIX + type)
-            .put("status", status)
-            .put("detail", getMessage());
+        JmapJson.object().put("type", type).put("status", status).put("detail", getMessage());
     limitName.ifPresent(name -> json.put("limit", name));
     return json;
   }

@@ -1,6 +1,7 @@
 package dev.staffetta.jmap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.CharMatcher;
 import java.util.Map;
 
 /**
@@ -17,6 +18,11 @@ public final class JsonSizeEstimator {
    */
   private static final int SCALAR_BYTES = 24;
 
+  private static final CharMatcher LATIN_1 = CharMatcher.inRange('\0', '\u00ff');
+  private static final int OBJECT_HEAP_BYTES = 160;
+  private static final int MEMBER_HEAP_BYTES = 56;
+  private static final int VALUE_HEAP_BYTES = 64;
+
   private final long limitInBytes;
   private long countedBytes;
 
@@ -29,6 +35,23 @@ public final class JsonSizeEstimator {
     JsonSizeEstimator size = new JsonSizeEstimator(limitInBytes);
     size.count(json);
     return size.countedBytes;
+  }
+
+  /** The heap that a tree takes. A node that it contains twice counts twice. */
+  public static long heapOf(JsonNode json) {
+    if (json.isTextual()) {
+      String text = json.textValue();
+      return VALUE_HEAP_BYTES + (LATIN_1.matchesAllOf(text) ? 1L : 2L) * text.length();
+    }
+    long bytes =
+        json.isObject() ? OBJECT_HEAP_BYTES : json.isArray() ? VALUE_HEAP_BYTES : SCALAR_BYTES;
+    for (Map.Entry<String, JsonNode> member : json.properties()) {
+      bytes += MEMBER_HEAP_BYTES + member.getKey().length();
+    }
+    for (JsonNode each : json) {
+      bytes += heapOf(each);
+    }
+    return bytes;
   }
 
   private void count(JsonNode json) {

@@ -67,7 +67,9 @@ public final class MemoryBudget {
   private final Map<String, Long> bufferBytesByAccount = new HashMap<>();
   private final Map<String, Long> searchBytesByDomain = new HashMap<>();
   private final Set<Waiter> waiters = new LinkedHashSet<>();
+  private final Map<String, Long> requestBytesByAccount = new HashMap<>();
   private long bytesOfLightAccounts;
+  private long bytesOfRequests;
 
   /** Creates a budget in a heap that is large enough for any overdraft. */
   public MemoryBudget(long limitInBytes, Duration maxWait) {
@@ -243,6 +245,24 @@ public final class MemoryBudget {
     return refusals.get();
   }
 
+  /** The most that one HTTP request can reserve. */
+  long requestLimitInBytes() {
+    return limitInBytes / 2;
+  }
+
+  synchronized long requestBytesOf(String account) {
+    return requestBytesByAccount.getOrDefault(account, 0L);
+  }
+
+  /** Requests leave a part of their account's share to the searches and copies that they run. */
+  boolean isWithinRequestShare(String account, long bytes) {
+    return requestBytesOf(account) + bytes <= requestLimitInBytes() + lightReserve();
+  }
+
+  synchronized boolean hasRequestRoom(String account, long bytes) {
+    return fits(MemoryUse.HTTP, account, bytes);
+  }
+
   /** Returns whether any cache became smaller. */
   private boolean shrinkLargestFirst() {
     List<Map.Entry<Long, Shrinkable>> bySize =
@@ -304,6 +324,11 @@ public final class MemoryBudget {
     if (isLight(accountBytes) && bytesOfLightAccounts + bytes <= lightReserve()) {
       return true;
     }
+    if (use == MemoryUse.HTTP
+        && (!isWithinRequestShare(account, bytes)
+            || bytesOfRequests + bytes > limitInBytes / 4 * 3)) {
+      return false;
+    }
     // Charges alone must not stop all work, as far as the overdraft allows.
     long uncharged = Math.max(0, limitInBytes - chargedBytes.get());
     long reservable =
@@ -318,13 +343,26 @@ public final class MemoryBudget {
     return reservedBytes.get() + bytes <= reservable && accountBytes <= accountShareOf(reservable);
   }
 
+  /**
+   * An account's further requests give way to one whose account holds nothing, or a large request
+   * would never find room among a stream of small ones.
+   */
+  private boolean mayStart(MemoryUse use, String account, long bytes) {
+    return fits(use, account, bytes)
+        && (use != MemoryUse.HTTP
+            || isLight(heldBy(account) + bytes)
+            || isLight(requestBytesOf(account))
+            || waiters.stream()
+                .noneMatch(next -> next.use() == use && heldBy(next.account()) == 0));
+  }
+
   /** Whether a client decides how long the memory is held, as with a stalled download. */
   private static boolean isHeldByClient(MemoryUse use) {
     return use == MemoryUse.BUFFERS || use == MemoryUse.SESSIONS;
   }
 
   /** The domain in which the account was created. */
-  private static String domainOf(String account) {
+  static String domainOf(String account) {
     return account.substring(account.lastIndexOf('@') + 1);
   }
 
@@ -334,7 +372,7 @@ public final class MemoryBudget {
 
   /** No waiter fits at this moment, so a task that does takes nobody's turn. */
   private synchronized Optional<Held> admitOrQueue(Waiter waiter) {
-    if (fits(waiter.use(), waiter.account(), waiter.bytes())) {
+    if (mayStart(waiter.use(), waiter.account(), waiter.bytes())) {
       return Optional.of(hold(waiter));
     }
     waiters.add(waiter);
@@ -345,7 +383,7 @@ public final class MemoryBudget {
     while (!waiters.isEmpty()) {
       Optional<Waiter> next =
           waiters.stream()
-              .filter(waiter -> fits(waiter.use(), waiter.account(), waiter.bytes()))
+              .filter(waiter -> mayStart(waiter.use(), waiter.account(), waiter.bytes()))
               .min(Comparator.comparingLong(waiter -> heldBy(waiter.account())));
       if (next.isEmpty()) {
         return;
@@ -375,11 +413,12 @@ public final class MemoryBudget {
       if (!waiters.remove(waiter)) {
         return;
       }
+      admitWaiters();
     }
     waiter.result().completeExceptionally(refuse(waiter.bytes()));
   }
 
-  private Refusal refuse(long bytes) {
+  Refusal refuse(long bytes) {
     refusals.incrementAndGet();
     return bytes > accountLimitInBytes()
         ? new Refusal(
@@ -389,7 +428,7 @@ public final class MemoryBudget {
   }
 
   /** Its fields are guarded by the budget's lock. */
-  private final class Held implements Reservation {
+  final class Held implements Reservation {
     private final MemoryUse use;
     private final String account;
     private long sizeInBytes;
@@ -412,6 +451,17 @@ public final class MemoryBudget {
         add(bytes);
       }
       shrinkCaches();
+    }
+
+    boolean tryGrow(long bytes) {
+      synchronized (MemoryBudget.this) {
+        if (!(sizeInBytes == 0 ? mayStart(use, account, bytes) : fits(use, account, bytes))) {
+          return false;
+        }
+        add(bytes);
+      }
+      shrinkCaches();
+      return true;
     }
 
     @Override
@@ -445,6 +495,10 @@ public final class MemoryBudget {
       } else if (use == MemoryUse.SEARCH) {
         searchBytesByDomain.merge(domainOf(account), bytes, Long::sum);
         searchBytesByDomain.remove(domainOf(account), 0L);
+      } else if (use == MemoryUse.HTTP) {
+        bytesOfRequests += bytes;
+        requestBytesByAccount.merge(account, bytes, Long::sum);
+        requestBytesByAccount.remove(account, 0L);
       }
     }
   }

@@ -10,7 +10,7 @@ public enum MemoryUse {
   SESSIONS,
   /** Large commands that are being received, and replies that are being streamed. */
   BUFFERS,
-  /** Bodies of DAV requests and responses, and unread HTTP/2 responses. */
+  /** HTTP and WebSocket requests and their responses. */
   HTTP,
   /** Messages that are being received. */
   SPOOL,

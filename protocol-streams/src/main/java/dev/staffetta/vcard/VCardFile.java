@@ -6,8 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import dev.staffetta.csv.TextBlocks;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /** Splits a {@code .vcf} file into its cards, without parsing them. Not thread-safe. */
@@ -18,10 +21,19 @@ public final class VCardFile extends AbstractIterator<VCardFile.Entry> {
   public record Entry(int line, ByteString bytes) {}
 
   private final PeekingIterator<String> lines;
+  private final int maxCardBytes;
   private int lineNumber;
 
-  public VCardFile(byte[] bytes) {
-    this.lines = linesOf(bytes);
+  /** Decodes the file as it goes. A card beyond the limit is cut short, but stays beyond it. */
+  public VCardFile(ByteString file, int maxCardBytes) {
+    Optional<Charset> wide = wideCharsetOf(file.take(4).toArray());
+    Iterator<String> blocks =
+        Iterators.transform(
+            new TextBlocks(file, wide.orElse(ISO_8859_1), maxCardBytes),
+            block -> wide.isPresent() ? new String(block.getBytes(UTF_8), ISO_8859_1) : block);
+    this.lines =
+        Iterators.peekingIterator(Iterators.concat(Iterators.transform(blocks, VCardFile::split)));
+    this.maxCardBytes = maxCardBytes;
   }
 
   @Override
@@ -41,7 +53,9 @@ public final class VCardFile extends AbstractIterator<VCardFile.Entry> {
       line = lines.next();
       lineNumber++;
       depth += isBegin(line) ? 1 : isEnd(line) ? -1 : 0;
-      card.append(isBegin(line) ? "BEGIN:VCARD" : line).append("\r\n");
+      if (card.length() <= maxCardBytes) {
+        card.append(isBegin(line) ? "BEGIN:VCARD" : line).append("\r\n");
+      }
     } while (lines.hasNext()
         && !(isEnd(line) && depth <= 0)
         && (!isBegin(lines.peek()) || isLine(line, "AGENT:")));
@@ -50,18 +64,28 @@ public final class VCardFile extends AbstractIterator<VCardFile.Entry> {
 
   /** One char for each byte, since lines may differ in charset and be folded inside a character. */
   static PeekingIterator<String> linesOf(byte[] bytes) {
-    byte[] narrow = bytes;
-    if (bytes.length >= 4 && (bytes[2] == 0) != (bytes[3] == 0)) {
-      Charset wide = bytes[2] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-      narrow = new String(bytes, wide).getBytes(UTF_8);
-    }
-    String text = new String(narrow, ISO_8859_1);
-    text = text.startsWith(UTF_8_BOM) ? text.substring(UTF_8_BOM.length()) : text;
+    byte[] narrow =
+        wideCharsetOf(bytes).map(wide -> new String(bytes, wide).getBytes(UTF_8)).orElse(bytes);
+    return Iterators.peekingIterator(split(new String(narrow, ISO_8859_1)));
+  }
+
+  private static Optional<Charset> wideCharsetOf(byte[] start) {
+    return start.length >= 4 && (start[2] == 0) != (start[3] == 0)
+        ? Optional.of(start[2] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE)
+        : Optional.empty();
+  }
+
+  private static Iterator<String> split(String block) {
+    String text = block.startsWith(UTF_8_BOM) ? block.substring(UTF_8_BOM.length()) : block;
     // CRLF that was converted to CRLF once more.
     text = text.replace("\r\r\n", "\r\n");
     // Files that were joined without a line break between them.
     text = text.replace("\nEND:VCARDBEGIN:VCARD", "\nEND:VCARD\nBEGIN:VCARD");
-    return Iterators.peekingIterator(text.lines().iterator());
+    text =
+        text.startsWith("END:VCARDBEGIN:VCARD")
+            ? "END:VCARD\n" + text.substring("END:VCARD".length())
+            : text;
+    return text.lines().iterator();
   }
 
   static boolean isBegin(String line) {

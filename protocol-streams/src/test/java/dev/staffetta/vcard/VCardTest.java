@@ -8,6 +8,7 @@ import com.google.common.collect.Streams;
 import ezvcard.Ezvcard;
 import java.nio.charset.Charset;
 import java.util.List;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class VCardTest {
@@ -81,7 +82,7 @@ class VCardTest {
     String file =
         "BEGIN:VCARD\nAGENT:\nBEGIN:VCARD\nFN:b\nEND:VCARD\nFN:a\nEND:VCARD\nstray\nBEGIN:VCARD\nFN:c\nBEGIN:VCARD\nFN:d\nEND:VCARD\n\n";
     assertThat(
-            Streams.stream(new VCardFile(file.getBytes(UTF_8)))
+            Streams.stream(new VCardFile(ByteString.fromString(file), 1 << 20))
                 .map(
                     entry ->
                         entry.line()

@@ -23,7 +23,7 @@ final class ContactCsvTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
     try {
-      assertThat(ContactCsv.convert(input.toArray(), ContactCsv.Options.NONE).cards())
+      assertThat(ContactCsv.convert(input, ContactCsv.Options.NONE).cards())
           .allMatch(card -> VCard.parse(card.vCard().getBytes(UTF_8)).isPresent());
     } catch (Refusal refused) {
       assertThat(refused.getMessage()).isNotBlank();

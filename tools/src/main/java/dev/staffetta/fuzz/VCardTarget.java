@@ -7,6 +7,7 @@ import com.google.common.collect.Streams;
 import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.jscontact.CardEditor;
 import dev.staffetta.jmap.jscontact.CardReader;
+import dev.staffetta.ports.groupware.GroupwareLimits;
 import dev.staffetta.vcard.ContactIndex;
 import dev.staffetta.vcard.ContactSummary;
 import dev.staffetta.vcard.SampleCards;
@@ -21,7 +22,7 @@ import org.apache.pekko.util.ByteString;
 final class VCardTarget implements FuzzTarget {
   @Override
   public void run(ByteString input) {
-    Streams.stream(new VCardFile(input.toArray()))
+    Streams.stream(new VCardFile(input, GroupwareLimits.OBJECT_BYTES))
         .limit(20)
         .forEach(entry -> VCard.parse(entry.bytes().toArray()).ifPresent(VCardTarget::check));
   }

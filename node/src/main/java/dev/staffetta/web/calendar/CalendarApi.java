@@ -6,6 +6,8 @@ import com.google.common.collect.ImmutableMap;
 import dev.staffetta.ical.CalendarExecutor;
 import dev.staffetta.ical.CalendarJoiner;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JsonSizeEstimator;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
@@ -69,7 +71,7 @@ public final class CalendarApi {
 
   /** Fails with a {@link Refusal}, or with {@link ConflictException} if the event has changed. */
   public CompletionStage<JsonNode> run(
-      AccountId user, Authority login, String operation, JsonNode json) {
+      AccountId user, Authority login, String operation, JsonNode json, RequestMemory memory) {
     return finder
         .groupware()
         .enabledKinds(user)
@@ -81,9 +83,16 @@ public final class CalendarApi {
               if (!operations.containsKey(operation)) {
                 throw new Refusal(Refusal.Code.NONEXISTENT, "there is no such operation");
               }
+              long usedBefore = memory.usedBytes();
               return operations
                   .get(operation)
-                  .apply(new CalendarRequest(user, json, Optional.of(login)));
+                  .apply(new CalendarRequest(user, json, Optional.of(login), memory))
+                  .thenApply(
+                      result -> {
+                        memory.addUnconditionally(
+                            JsonSizeEstimator.heapOf(result) + usedBefore - memory.usedBytes());
+                        return result;
+                      });
             });
   }
 

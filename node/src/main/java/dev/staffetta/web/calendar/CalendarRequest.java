@@ -9,6 +9,7 @@ import dev.staffetta.ical.Property;
 import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.TimeZones;
 import dev.staffetta.ical.itip.CalendarAddress;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
@@ -31,14 +32,15 @@ import java.util.stream.Stream;
  *
  * @param login present for the whole request of an operation
  */
-record CalendarRequest(AccountId user, JsonNode json, Optional<Authority> login) {
+record CalendarRequest(
+    AccountId user, JsonNode json, Optional<Authority> login, RequestMemory memory) {
   private static final int MAX_TEXT_LENGTH = 2048;
   private static final int MAX_DESCRIPTION_LENGTH = 500_000;
   private static final int MAX_ATTENDEES = 500;
   private static final int MAX_RANGE_DAYS = 750;
 
   CalendarRequest(AccountId user, JsonNode json) {
-    this(user, json, Optional.empty());
+    this(user, json, Optional.empty(), RequestMemory.unlimited());
   }
 
   <T> Optional<T> optional(String name, Function<String, T> reader) {

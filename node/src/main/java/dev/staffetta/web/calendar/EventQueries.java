@@ -45,7 +45,7 @@ record EventQueries(CalendarFinder calendars) {
     EventScan scan =
         new EventScan(
             request.range(),
-            request.zone(),
+            request,
             item -> search.isEmpty() || matches(item, search),
             events ->
                 (search.isEmpty() ? events.stream() : bestMatch(events, search).stream())
@@ -81,7 +81,7 @@ record EventQueries(CalendarFinder calendars) {
     EventScan scan =
         new EventScan(
             range,
-            request.zone(),
+            request,
             item -> !item.components("VALARM").isEmpty(),
             events ->
                 events.stream()

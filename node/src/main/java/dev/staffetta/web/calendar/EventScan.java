@@ -10,6 +10,8 @@ import dev.staffetta.ical.Instance;
 import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.WorkBudget;
 import dev.staffetta.jmap.JmapJson;
+import dev.staffetta.jmap.JsonSizeEstimator;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.Selection;
@@ -45,6 +47,7 @@ final class EventScan {
 
   private final TimeRange range;
   private final ZoneId zone;
+  private final RequestMemory memory;
   private final Predicate<Component> isWanted;
   private final Function<List<EventJson>, Stream<ObjectNode>> select;
   private final WorkBudget budget = new WorkBudget();
@@ -64,11 +67,12 @@ final class EventScan {
    */
   EventScan(
       TimeRange range,
-      ZoneId zone,
+      CalendarRequest request,
       Predicate<Component> isWanted,
       Function<List<EventJson>, Stream<ObjectNode>> select) {
     this.range = range;
-    this.zone = zone;
+    this.zone = request.zone();
+    this.memory = request.memory();
     this.isWanted = isWanted;
     this.select = select;
   }
@@ -160,6 +164,7 @@ final class EventScan {
     if (total > limit) {
       return false;
     }
+    memory.add(JsonSizeEstimator.heapOf(result));
     jsonBytes = total;
     results.add(result);
     return true;

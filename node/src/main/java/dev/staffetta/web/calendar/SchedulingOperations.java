@@ -131,7 +131,7 @@ record SchedulingOperations(CalendarFinder calendars, Scheduling scheduling) {
     EventScan scan =
         new EventScan(
             range,
-            request.zone(),
+            request,
             item -> !CalendarObject.uidOf(item).equals(Optional.of(invitation.uid())),
             events ->
                 events.stream()

@@ -16,6 +16,7 @@ import dev.staffetta.dav.DavResponse;
 import dev.staffetta.dav.ResponseMemory;
 import dev.staffetta.dav.xml.XmlElement;
 import dev.staffetta.dav.xml.XmlException;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AuthorityGuard;
@@ -58,14 +59,14 @@ public final class DavServer {
         Stream.concat(Stream.of(new WebDav(), new AccessControl()), extensions.stream()).toList();
   }
 
-  private DavServer(DavServer shared, AuthorityGuard guard) {
-    this.ports = shared.ports.guardedBy(guard);
+  private DavServer(DavServer shared, AuthorityGuard guard, RequestMemory memory) {
+    this.ports = shared.ports.guardedBy(guard, memory);
     this.extensions = shared.extensions;
   }
 
-  /** The server for one login, which works only while that holds. */
-  public DavServer guardedBy(AuthorityGuard guard) {
-    return new DavServer(this, guard);
+  /** The server for one request of a login, which works only while that holds. */
+  public DavServer guardedBy(AuthorityGuard guard, RequestMemory memory) {
+    return new DavServer(this, guard, memory);
   }
 
   /**
@@ -268,6 +269,8 @@ public final class DavServer {
               boolean isWhole = first.size() < CHUNK_BYTES;
               if (isWhole) {
                 split.second().runWith(Sink.cancelled(), ports.materializer());
+              } else {
+                memory.addRemainingPages();
               }
               return new DavResponse(
                   response.status(),

@@ -8,6 +8,7 @@ import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethod;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JmapMethodResult;
+import dev.staffetta.jmap.JsonSizeEstimator;
 import dev.staffetta.jmap.MethodArguments;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -59,15 +60,13 @@ final class BlobGet implements JmapMethod {
                       results.notFound.add(id);
                       return CompletableFuture.completedStage(null);
                     }
-                    return BlobRange.read(
-                            rangeRequest,
-                            blob.get(),
-                            results.remainingBytes,
-                            context.ports().materializer())
+                    return BlobRange.read(rangeRequest, blob.get(), results.remainingBytes, context)
                         .thenAccept(
                             range -> {
                               results.remainingBytes -= range.bytes().size();
-                              results.list.add(json(id, range, call.properties()));
+                              ObjectNode json = json(id, range, call.properties());
+                              context.memory().add(JsonSizeEstimator.heapOf(json));
+                              results.list.add(json);
                             });
                   });
     }

@@ -1,12 +1,13 @@
 package dev.staffetta.jmap.blob;
 
+import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.mail.EmailBlob;
+import dev.staffetta.memory.RequestMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
@@ -40,24 +41,29 @@ record BlobRange(
    * @param maxBytes the maximum number of data bytes to return
    */
   static CompletionStage<BlobRange> read(
-      RangeRequest request, EmailBlob.OpenBlob blob, long maxBytes, Materializer materializer) {
-    RangeCollector collector = new RangeCollector(request, maxBytes);
+      RangeRequest request, EmailBlob.OpenBlob blob, long maxBytes, JmapCallContext context) {
+    RangeCollector collector = new RangeCollector(request, maxBytes, context.memory());
     return blob.bytes()
         // If the decoded size is unknown, read to the end to determine it.
         .takeWhile(chunk -> blob.size().isEmpty() || collector.bytesSeen < request.end())
-        .runWith(Sink.foreach(collector::offer), materializer)
+        .runWith(Sink.foreach(collector::offer), context.ports().materializer())
         .thenApply(done -> collector.finish(blob.size().orElse(collector.bytesSeen)));
   }
 
   /** Accumulates the range as chunks arrive; used by one stream. */
   private static final class RangeCollector {
+    /** The bytes, and the text and Base64 that are made of them. */
+    private static final int COPIES = 6;
+
     private final RangeRequest request;
     private final long maxBytes;
+    private final RequestMemory memory;
     private final BlobDigester digester;
     private final ByteStringBuilder bytes = new ByteStringBuilder();
     private long bytesSeen;
 
-    RangeCollector(RangeRequest request, long maxBytes) {
+    RangeCollector(RangeRequest request, long maxBytes, RequestMemory memory) {
+      this.memory = memory;
       this.request = request;
       this.maxBytes = maxBytes;
       this.digester = new BlobDigester(request.digests());
@@ -74,6 +80,7 @@ record BlobRange(
           throw new JmapMethodException(
               "requestTooLarge", "request a smaller range, or download the blob");
         }
+        memory.require((long) COPIES * (bytes.length() + slice.size()));
         bytes.append(slice);
       }
     }

@@ -89,6 +89,7 @@ final class ContactCards {
             throw new JmapMethodException(
                 "requestTooLarge", "these cards are too large for one response");
           }
+          context.memory().add(JsonSizeEstimator.heapOf(json));
           found.put(json.get("id").asText(), json);
           GetArguments.checkCount(found.size(), context);
         };

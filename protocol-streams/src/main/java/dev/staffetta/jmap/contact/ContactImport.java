@@ -6,13 +6,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.SetError;
 import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.groupware.GroupwareLimits;
 import dev.staffetta.ports.groupware.VisibleCollection;
 import dev.staffetta.vcard.ContactSummary;
 import dev.staffetta.vcard.InlineMedia;
@@ -64,6 +65,12 @@ public final class ContactImport {
                 row.uid(), row, (first, second) -> first.book() == book ? first : second));
   }
 
+  /** The memory to import a file: its bytes, and the work on one card at a time. */
+  public static long memoryFor(long fileBytes) {
+    return fileBytes
+        + GroupwareLimits.memoryToParse(Math.min(fileBytes, GroupwareLimits.OBJECT_BYTES));
+  }
+
   /** Each card counts once: in {@code created}, in {@code unchanged} or in {@code problems}. */
   public static CompletionStage<ObjectNode> run(
       ContactAccount account, VisibleCollection book, ByteString file) {
@@ -77,9 +84,8 @@ public final class ContactImport {
   }
 
   private CompletionStage<ObjectNode> addAll(ByteString file) {
-    List<VCardFile.Entry> entries =
-        Streams.stream(new VCardFile(file.toArrayUnsafe())).limit(MAX_CARDS + 1).toList();
-    if (entries.size() > MAX_CARDS) {
+    Iterable<VCardFile.Entry> entries = () -> new VCardFile(file, GroupwareLimits.OBJECT_BYTES);
+    if (Iterables.size(Iterables.limit(entries, MAX_CARDS + 1)) > MAX_CARDS) {
       throw new Refusal(Refusal.Code.TOOBIG, "send at most " + MAX_CARDS + " cards in one request");
     }
     return Stages.each(
@@ -94,6 +100,9 @@ public final class ContactImport {
   }
 
   private CompletionStage<CardChange> prepare(VCardFile.Entry entry) {
+    if (entry.bytes().size() > GroupwareLimits.OBJECT_BYTES) {
+      throw CardChange.tooLarge();
+    }
     VCard card =
         VCard.parse(entry.bytes().toArrayUnsafe())
             .map(ContactImport::withoutPadding)

@@ -2,6 +2,8 @@ package dev.staffetta.jmap.mail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.SetErrorException;
@@ -10,10 +12,14 @@ import dev.staffetta.jmap.mail.ComposedMessage.Segment;
 import dev.staffetta.jmap.mail.ComposedMessage.Text;
 import dev.staffetta.mime.MimeLimits;
 import dev.staffetta.model.ContentId;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -21,6 +27,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
@@ -61,6 +69,7 @@ final class EmailComposer {
   /** The line length limit of RFC 5322 2.1.1, excluding the line end. */
   private static final int MAX_LINE_LENGTH = 998;
 
+  private static final Pattern LINE_END = Pattern.compile("\r\n?|\n");
   private static final int MAX_DEPTH = 20;
 
   private final ObjectNode email;
@@ -389,10 +398,9 @@ final class EmailComposer {
       }
     }
     reserve(value.length());
-    String lines = value.replaceAll("\r\n?|\n", "\r\n");
-    byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = withCrLf(value);
     boolean isPlain = isPlain(bytes);
-    boolean isAscii = lines.chars().allMatch(c -> c < 0x80);
+    boolean isAscii = value.chars().allMatch(c -> c < 0x80);
     partHeader.append("Content-Type: ").append(type.without("charset"));
     if (type.hasType("text")) {
       partHeader.append("; charset=").append(isAscii ? "us-ascii" : "utf-8");
@@ -408,6 +416,21 @@ final class EmailComposer {
     if (!isPlain || isNested) {
       add("\r\n");
     }
+  }
+
+  /** Encodes a long text without a copy of its characters. */
+  private static byte[] withCrLf(String text) {
+    int lineEnds = CharMatcher.anyOf("\r\n").countIn(text);
+    ByteBuffer out = ByteBuffer.allocate(Utf8.encodedLength(text) + lineEnds);
+    CharsetEncoder encoder = StandardCharsets.UTF_8.newEncoder();
+    Matcher lineEnd = LINE_END.matcher(text);
+    int start = 0;
+    for (; lineEnd.find(); start = lineEnd.end()) {
+      encoder.encode(CharBuffer.wrap(text, start, lineEnd.start()), out, false);
+      out.put((byte) '\r').put((byte) '\n');
+    }
+    encoder.encode(CharBuffer.wrap(text, start, text.length()), out, true);
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   /** Returns the body value of a part, which must not be truncated or damaged (RFC 8621 4.6). */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.JmapMethodException;
 import dev.staffetta.jmap.JsonSizeEstimator;
+import dev.staffetta.memory.RequestMemory;
 
 /**
  * Limits how much sender-controlled data goes into the response to one call. It is counted
@@ -11,9 +12,14 @@ import dev.staffetta.jmap.JsonSizeEstimator;
  * before the limit is detected. Used by one step at a time, possibly on different threads.
  */
 final class ResponseSizeLimiter {
+  /** A growing buffer of two-byte characters, and the string that is made of it. */
+  private static final int BYTES_PER_COLLECTED_CHARACTER = 5;
+
+  private final RequestMemory memory;
   private long remainingBytes;
 
   ResponseSizeLimiter(JmapCallContext context) {
+    this.memory = context.memory();
     this.remainingBytes = context.settings().maxResponseSizeInBytes();
   }
 
@@ -23,6 +29,7 @@ final class ResponseSizeLimiter {
     if (remainingBytes < 0) {
       throw tooLong();
     }
+    memory.add(JsonSizeEstimator.heapOf(value));
     return value;
   }
 
@@ -31,6 +38,7 @@ final class ResponseSizeLimiter {
     if (characters > remainingBytes) {
       throw tooLong();
     }
+    memory.require(BYTES_PER_COLLECTED_CHARACTER * characters);
   }
 
   private static JmapMethodException tooLong() {

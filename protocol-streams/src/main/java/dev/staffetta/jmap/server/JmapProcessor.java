@@ -16,6 +16,7 @@ import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.jmap.account.SharedAccountPolicy;
 import dev.staffetta.jmap.account.SupportPolicy;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,7 @@ public final class JmapProcessor {
   private final JmapSettings settings;
   private final UploadHandler uploads;
   private final Map<String, JmapMethod> methods;
+  private final Supplier<RequestMemory> memory;
 
   /** Creates a processor with all registered methods. */
   public JmapProcessor(JmapPorts ports, JmapSettings settings, UploadHandler uploads) {
@@ -64,16 +67,27 @@ public final class JmapProcessor {
       JmapSettings settings,
       UploadHandler uploads,
       Map<String, JmapMethod> methods) {
+    this(ports, settings, uploads, methods, RequestMemory::unlimited);
+  }
+
+  private JmapProcessor(
+      JmapPorts ports,
+      JmapSettings settings,
+      UploadHandler uploads,
+      Map<String, JmapMethod> methods,
+      Supplier<RequestMemory> memory) {
+    this.memory = memory;
     this.ports = ports;
     this.settings = settings;
     this.uploads = uploads;
     this.methods = methods;
   }
 
-  /** The processor for one login, which works only while that holds. */
-  public JmapProcessor guardedBy(AuthorityGuard guard) {
-    JmapPorts guarded = ports.guardedBy(guard);
-    return new JmapProcessor(guarded, settings, uploads.over(guarded), methods);
+  /** The processor for one request of a login, which works only while that holds. */
+  public JmapProcessor guardedBy(AuthorityGuard guard, RequestMemory requestMemory) {
+    JmapPorts guarded = ports.reserving(requestMemory).guardedBy(guard);
+    return new JmapProcessor(
+        guarded, settings, uploads.over(guarded), methods, () -> requestMemory);
   }
 
   /** Processes a request from a client that logged in with the account's own password. */
@@ -115,6 +129,7 @@ public final class JmapProcessor {
     }
     CreatedIds created = new CreatedIds(request.createdIds().orElse(Map.of()));
     BlobReadBudget readBudget = BlobReadBudget.of(settings);
+    RequestMemory requestMemory = memory.get();
     Function<JmapPorts, JmapCallContext> contextOf =
         callPorts ->
             new JmapCallContext(
@@ -125,7 +140,8 @@ public final class JmapProcessor {
                 created,
                 request.using(),
                 authority,
-                readBudget);
+                readBudget,
+                requestMemory);
     CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
     List<JmapInvocation> calls = request.methodCalls();
     List<JmapPorts> portsByCall = SharedReads.portsByCall(calls, ports);
@@ -159,7 +175,7 @@ public final class JmapProcessor {
 
   private CompletionStage<Responses> call(
       JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
-    return process(call, using, before, context)
+    return processCounted(call, using, before, context)
         .handle(
             (result, failure) -> {
               if (failure != null) {
@@ -168,15 +184,7 @@ public final class JmapProcessor {
               }
               JmapInvocation response =
                   new JmapInvocation(call.name(), result.arguments(), call.callId());
-              long size =
-                  JsonSizeEstimator.of(response.arguments(), settings.maxResponseSizeInBytes());
-              boolean isMutating = isMutating(call);
-              if (!isMutating && before.sizeInBytes + size > settings.maxResponseSizeInBytes()) {
-                before.invocations.add(error(call, responseTooLarge()));
-                return CompletableFuture.completedStage(before);
-              }
               before.invocations.add(response);
-              before.sizeInBytes += size;
               CompletionStage<Responses> all = CompletableFuture.completedStage(before);
               for (JmapMethodResult.ImplicitCall implied : result.implied()) {
                 all =
@@ -186,6 +194,37 @@ public final class JmapProcessor {
               return all;
             })
         .thenCompose(all -> all);
+  }
+
+  /** Counts the result against both limits. A call that changes nothing may wait for memory. */
+  private CompletionStage<JmapMethodResult> processCounted(
+      JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
+    RequestMemory requestMemory = context.memory();
+    long usedBefore = requestMemory.usedBytes();
+    Supplier<CompletionStage<JmapMethodResult>> counted =
+        () ->
+            process(call, using, before, context)
+                .thenApply(
+                    result -> {
+                      long size =
+                          JsonSizeEstimator.of(
+                              result.arguments(), settings.maxResponseSizeInBytes());
+                      if (!isMutating(call)
+                          && before.sizeInBytes + size > settings.maxResponseSizeInBytes()) {
+                        throw responseTooLarge();
+                      }
+                      long uncounted =
+                          JsonSizeEstimator.heapOf(result.arguments())
+                              - (requestMemory.usedBytes() - usedBefore);
+                      if (isMutating(call)) {
+                        requestMemory.addUnconditionally(uncounted);
+                      } else {
+                        requestMemory.add(uncounted);
+                      }
+                      before.sizeInBytes += size;
+                      return result;
+                    });
+    return isMutating(call) ? counted.get() : requestMemory.retrying(counted);
   }
 
   private CompletionStage<Responses> callImplicit(
@@ -231,6 +270,7 @@ public final class JmapProcessor {
       return CompletableFuture.failedStage(responseTooLarge());
     }
     try {
+      context.memory().add(0);
       ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.invocations);
       int maxRequestSize = settings.maxRequestSizeInBytes();
       if (ResultReferenceResolver.hasReferences(call.arguments())

@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -40,7 +41,8 @@ public interface CalendarLinks {
   /**
    * A published calendar.
    *
-   * @param content one iCalendar file, which is read as it is consumed
+   * @param reader gives one iCalendar file, which is read as it is consumed
    */
-  record Feed(CollectionInfo calendar, Source<ByteString, NotUsed> content) {}
+  record Feed(
+      CollectionInfo calendar, Function<GroupwareStore.Room, Source<ByteString, NotUsed>> reader) {}
 }

@@ -51,8 +51,17 @@ public interface Groupware {
   CompletionStage<Slice<ObjectInfo>> list(
       AccountId user, AccountId owner, Selection selection, String cursor);
 
+  default CompletionStage<Slice<StoredObject>> read(
+      AccountId user, AccountId owner, Selection selection, String cursor) {
+    return read(user, owner, selection, cursor, GroupwareStore.Room.UNLIMITED);
+  }
+
   CompletionStage<Slice<StoredObject>> read(
-      AccountId user, AccountId owner, Selection selection, String cursor);
+      AccountId user,
+      AccountId owner,
+      Selection selection,
+      String cursor,
+      GroupwareStore.Room room);
 
   CompletionStage<CollectionChanges> changes(
       AccountId user, CollectionId collection, Optional<SyncToken> since, int limit);

@@ -38,4 +38,9 @@ public final class GroupwareLimits {
   public static final int EDIT_BYTES_OVER_QUOTA = 64 << 10;
 
   private GroupwareLimits() {}
+
+  /** The memory to parse and convert a card or an event: copies of its text, and its lines. */
+  public static long memoryToParse(long sizeInBytes) {
+    return 6 * sizeInBytes + Math.min(40 * sizeInBytes, 48 << 20);
+  }
 }

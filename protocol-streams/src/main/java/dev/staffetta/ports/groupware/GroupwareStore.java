@@ -3,6 +3,7 @@ package dev.staffetta.ports.groupware;
 import dev.staffetta.model.AccountId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -36,6 +37,19 @@ public interface GroupwareStore {
 
   /** Like {@link #list}, with the bodies: a few megabytes per slice. */
   CompletionStage<Slice<StoredObject>> read(AccountId account, Selection selection, String cursor);
+
+  /** Like {@link #read}, once there is room for the bodies. Small ones may be read without. */
+  default CompletionStage<Slice<StoredObject>> read(
+      AccountId account, Selection selection, String cursor, Room room) {
+    return read(account, selection, cursor);
+  }
+
+  /** Waits for the memory to hold a slice, and to parse one of its objects at a time. */
+  interface Room {
+    Room UNLIMITED = bytes -> CompletableFuture.completedStage(null);
+
+    CompletionStage<Void> reserve(long bytes);
+  }
 
   /**
    * The changes of a collection, by name (RFC 6578).

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import dev.staffetta.csv.CsvRows;
@@ -12,6 +13,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.vcard.csv.Column.Content;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Converts a CSV file to vCards, and says how it has read the file, so that the user can correct
@@ -91,21 +94,23 @@ public final class ContactCsv {
   /** A row that gave no card, or a doubtful value. */
   public record Problem(int line, String type, String text) {}
 
+  /** The cards and problems are made from the file each time that they are iterated. */
   public record Result(
       String charset,
       boolean isUnicode,
       List<ColumnInfo> columns,
-      List<Card> cards,
-      List<Problem> problems) {}
+      Iterable<Card> cards,
+      Iterable<Problem> problems) {}
+
+  private record Converted(Optional<Card> card, List<Problem> problems) {}
 
   private final Layout layout;
-  private final String text;
+  private final ByteString file;
   private final List<Column> columns;
-  private final List<Problem> problems = new ArrayList<>();
 
-  private ContactCsv(byte[] file, Layout layout) {
+  private ContactCsv(ByteString file, Layout layout) {
     this.layout = layout;
-    this.text = Layout.decode(file, layout.charset());
+    this.file = file;
     this.columns = new ArrayList<>(Column.ofHeaders(layout.headers()));
     columns.addAll(Collections.nCopies(Layout.MAX_COLUMNS - columns.size(), Column.UNKNOWN));
   }
@@ -113,9 +118,9 @@ public final class ContactCsv {
   /**
    * Throws a {@link Refusal} that tells the user what to do if the file is not CSV, or too large.
    */
-  public static Result convert(byte[] file, Options options) {
+  public static Result convert(ByteString file, Options options) {
     if (Set.of("PK\3\4", "\u00d0\u00cf\u0011\u00e0", "!BDN", "%PDF")
-        .contains(new String(file, 0, Math.min(4, file.length), ISO_8859_1))) {
+        .contains(file.take(4).decodeString(ISO_8859_1))) {
       throw new Refusal(
           Refusal.Code.CANNOT, "this is not a text file; save the contacts as CSV or vCard");
     }
@@ -124,16 +129,30 @@ public final class ContactCsv {
         new ContactCsv(
             file, Layout.detect(file, unicode.or(options::charset), options.likelyCharset()));
     List<ColumnInfo> columns = csv.chooseColumns(options.contents());
-    List<Card> cards = csv.convertRows(options.dateOrder().or(csv::provenDateOrder));
+    Optional<DateOrder> dateOrder = options.dateOrder().or(csv::provenDateOrder);
+    BitSet linesWithProblems = csv.checkRows(dateOrder);
+    FluentIterable<CsvRows.Row> rows = FluentIterable.from(() -> csv.rows().iterator());
     return new Result(
-        csv.layout.charset().name(), unicode.isPresent(), columns, cards, csv.problems);
+        csv.layout.charset().name(),
+        unicode.isPresent(),
+        columns,
+        rows.transformAndConcat(row -> csv.convertRow(row, dateOrder).card().stream().toList()),
+        linesWithProblems.isEmpty()
+            ? List.of()
+            : rows.filter(row -> linesWithProblems.get(row.line()))
+                .transformAndConcat(row -> csv.convertRow(row, dateOrder).problems()));
+  }
+
+  /** The memory to convert a file: its bytes, and the work on one row at a time. */
+  public static long memoryFor(long fileBytes) {
+    return fileBytes + 12 * Math.min(fileBytes, CsvRows.MAX_SCANNED_LENGTH);
   }
 
   /**
    * The rows are read again for each pass, since their cells take far more memory than the text.
    */
   private Stream<CsvRows.Row> rows() {
-    return Streams.stream(new CsvRows(text, layout.separator()))
+    return Streams.stream(Layout.rowsOf(file, layout.charset(), layout.separator()))
         .filter(
             row ->
                 row.line() != layout.headerLine()
@@ -243,36 +262,45 @@ public final class ContactCsv {
     return required.size() == 1 ? Optional.of(required.get(0).get(0)) : Optional.empty();
   }
 
-  private List<Card> convertRows(Optional<DateOrder> dateOrder) {
-    List<Card> cards = new ArrayList<>();
+  /** Checks the limits before anything is sent, and returns the lines that have problems. */
+  private BitSet checkRows(Optional<DateOrder> dateOrder) {
+    BitSet linesWithProblems = new BitSet();
     long length = 0;
     int count = 0;
+    int problems = 0;
     for (Iterator<CsvRows.Row> rows = rows().iterator(); rows.hasNext(); ) {
       CsvRows.Row row = rows.next();
-      BiConsumer<String, String> report =
-          (type, value) ->
-              problems.add(
-                  new Problem(row.line(), type, Ascii.truncate(value, MAX_EXAMPLE_LENGTH, "…")));
-      List<RowConverter.Cell> cells = isData(row) ? cellsOf(row) : List.of();
-      if (cells.isEmpty()) {
-        report.accept(row.cells().isEmpty() ? "unreadableRow" : "notContact", row.text());
-      } else {
-        if (layout.headerLine() > 0 && valuesOf(row).lastKey() >= layout.headers().size()) {
-          report.accept("extraCells", row.text());
-        }
-        if (row.text().contains("\ufffd")) {
-          report.accept("damagedText", row.text());
-        }
-        byte[] card = new RowConverter(cells, dateOrder, report).convert().toBytes();
-        cards.add(new Card(row.line(), new String(card, UTF_8)));
-        length += card.length;
-      }
-      if (++count > MAX_ROWS || length > MAX_OUTPUT_LENGTH || problems.size() > 2 * MAX_ROWS) {
+      Converted converted = convertRow(row, dateOrder);
+      length += converted.card().map(card -> card.vCard().length()).orElse(0);
+      problems += converted.problems().size();
+      linesWithProblems.set(row.line(), !converted.problems().isEmpty());
+      if (++count > MAX_ROWS || length > MAX_OUTPUT_LENGTH || problems > 2 * MAX_ROWS) {
         throw new Refusal(
             Refusal.Code.TOOBIG, "the file is too large; split it before line " + row.line());
       }
     }
-    return cards;
+    return linesWithProblems;
+  }
+
+  private Converted convertRow(CsvRows.Row row, Optional<DateOrder> dateOrder) {
+    List<Problem> problems = new ArrayList<>();
+    BiConsumer<String, String> report =
+        (type, value) ->
+            problems.add(
+                new Problem(row.line(), type, Ascii.truncate(value, MAX_EXAMPLE_LENGTH, "…")));
+    List<RowConverter.Cell> cells = isData(row) ? cellsOf(row) : List.of();
+    if (cells.isEmpty()) {
+      report.accept(row.cells().isEmpty() ? "unreadableRow" : "notContact", row.text());
+      return new Converted(Optional.empty(), problems);
+    }
+    if (layout.headerLine() > 0 && valuesOf(row).lastKey() >= layout.headers().size()) {
+      report.accept("extraCells", row.text());
+    }
+    if (row.text().contains("\ufffd")) {
+      report.accept("damagedText", row.text());
+    }
+    byte[] card = new RowConverter(cells, dateOrder, report).convert().toBytes();
+    return new Converted(Optional.of(new Card(row.line(), new String(card, UTF_8))), problems);
   }
 
   private List<RowConverter.Cell> cellsOf(CsvRows.Row row) {

@@ -5,18 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Utf8;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import dev.staffetta.csv.CsvRows;
 import dev.staffetta.csv.CsvSyntax;
+import dev.staffetta.csv.TextBlocks;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 
 /**
  * How a file is to be read, found by trying which way recognizes the most headers.
@@ -28,13 +33,15 @@ record Layout(Charset charset, char separator, int headerLine, List<String> head
   private static final int SAMPLE_BYTES = 32 << 10;
   private static final int MAX_TITLE_ROWS = 12;
   private static final int MAX_HEADER_LENGTH = 80;
+  private static final CharMatcher INVISIBLE =
+      CharMatcher.anyOf("\uFEFF\u200b\u001a\0").precomputed();
   private static final Pattern DATA = Pattern.compile("@|\\d[\\d -]{5}");
   private static final List<String> LEGACY_CHARSETS =
       List.of("windows-1252", "windows-1255", "windows-1256", "x-MacRoman", "IBM850");
 
   /** The encoding, if the bytes prove it. */
-  static Optional<Charset> unicodeOf(byte[] file) {
-    String start = new String(file, 0, Math.min(file.length, 400), ISO_8859_1);
+  static Optional<Charset> unicodeOf(ByteString file) {
+    String start = file.take(400).decodeString(ISO_8859_1);
     int zero = start.indexOf('\0');
     if (start.startsWith("\u00ff\u00fe") || start.startsWith("\u00fe\u00ff")) {
       return Optional.of(
@@ -45,12 +52,12 @@ record Layout(Charset charset, char separator, int headerLine, List<String> head
     if (zero >= 0 && zero < 100 && !start.contains("\0\0")) {
       return Optional.of(zero % 2 == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
     }
-    return Utf8.isWellFormed(file) || start.startsWith("\u00ef\u00bb\u00bf")
+    return isUtf8(file) || start.startsWith("\u00ef\u00bb\u00bf")
         ? Optional.of(UTF_8)
         : Optional.empty();
   }
 
-  static Layout detect(byte[] file, Optional<Charset> known, Charset likely) {
+  static Layout detect(ByteString file, Optional<Charset> known, Charset likely) {
     List<Charset> charsets =
         known
             .map(List::of)
@@ -65,11 +72,13 @@ record Layout(Charset charset, char separator, int headerLine, List<String> head
                         .toList());
     Layout best = new Layout(charsets.get(0), ',', 0, List.of(), 0);
     for (Charset charset : charsets) {
-      String sample = decode(Arrays.copyOf(file, Math.min(file.length, SAMPLE_BYTES)), charset);
+
       for (char separator : Lists.charactersOf(CsvSyntax.SEPARATORS)) {
         boolean isAfterData = false;
         for (CsvRows.Row row :
-            Streams.stream(new CsvRows(sample, separator)).limit(MAX_TITLE_ROWS).toList()) {
+            Streams.stream(rowsOf(file.take(SAMPLE_BYTES), charset, separator))
+                .limit(MAX_TITLE_ROWS)
+                .toList()) {
           Layout candidate = withHeader(charset, separator, row, isAfterData);
           best = candidate.score > best.score ? candidate : best;
           isAfterData |=
@@ -81,8 +90,23 @@ record Layout(Charset charset, char separator, int headerLine, List<String> head
     return best;
   }
 
-  static String decode(byte[] file, Charset charset) {
-    return CharMatcher.anyOf("\uFEFF\u200b\u001a\0").removeFrom(new String(file, charset));
+  static CsvRows rowsOf(ByteString file, Charset charset, char separator) {
+    return new CsvRows(
+        Iterators.concat(
+            Iterators.transform(
+                new TextBlocks(file, charset, CsvRows.MAX_SCANNED_LENGTH),
+                block -> INVISIBLE.removeFrom(block).lines().iterator())),
+        file.size(),
+        separator);
+  }
+
+  private static boolean isUtf8(ByteString file) {
+    try (Reader text = new InputStreamReader(file.asInputStream(), UTF_8.newDecoder())) {
+      text.transferTo(Writer.nullWriter());
+      return true;
+    } catch (IOException malformed) {
+      return false;
+    }
   }
 
   /** Below what may be data, a header must be beyond doubt. */

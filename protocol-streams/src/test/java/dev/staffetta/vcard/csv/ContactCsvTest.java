@@ -1,6 +1,5 @@
 package dev.staffetta.vcard.csv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class ContactCsvTest {
@@ -61,7 +61,8 @@ class ContactCsvTest {
                   .replace(",", separator)
                   .replace("\n", "\r\n")
                   .getBytes(Charset.forName(charset));
-          assertThat(lines(ContactCsv.convert(file, ContactCsv.Options.NONE))).isEqualTo(expected);
+          assertThat(lines(ContactCsv.convert(ByteString.fromArray(file), ContactCsv.Options.NONE)))
+              .isEqualTo(expected);
         }
       }
     }
@@ -91,7 +92,7 @@ class ContactCsvTest {
   void headersRevealALegacyEncoding() {
     byte[] file =
         "שם פרטי;שם משפחה;טלפון בבית\nדנה;כהן;03-5550123".getBytes(Charset.forName("windows-1255"));
-    assertThat(lines(ContactCsv.convert(file, ContactCsv.Options.NONE)))
+    assertThat(lines(ContactCsv.convert(ByteString.fromArray(file), ContactCsv.Options.NONE)))
         .contains("FN:דנה כהן", "TEL;TYPE=HOME:03-5550123");
   }
 
@@ -181,10 +182,10 @@ class ContactCsvTest {
   }
 
   private static ContactCsv.Result convert(String text) {
-    return ContactCsv.convert(text.getBytes(UTF_8), ContactCsv.Options.NONE);
+    return ContactCsv.convert(ByteString.fromString(text), ContactCsv.Options.NONE);
   }
 
   private static List<String> lines(ContactCsv.Result result) {
-    return SampleCards.lines(SampleCards.parse(result.cards().get(0).vCard()));
+    return SampleCards.lines(SampleCards.parse(result.cards().iterator().next().vCard()));
   }
 }

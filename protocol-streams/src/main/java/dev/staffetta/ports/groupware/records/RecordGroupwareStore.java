@@ -105,10 +105,16 @@ public class RecordGroupwareStore implements GroupwareStore {
   @Override
   public CompletionStage<Slice<StoredObject>> read(
       AccountId account, Selection selection, String cursor) {
+    return read(account, selection, cursor, Room.UNLIMITED);
+  }
+
+  @Override
+  public CompletionStage<Slice<StoredObject>> read(
+      AccountId account, Selection selection, String cursor, Room room) {
     RecordReader reader = reader(account);
     return new ObjectFinder(reader)
         .find(selection, cursor)
-        .thenCompose(new BodyReader(reader)::read);
+        .thenCompose(found -> new BodyReader(reader).read(found, room));
   }
 
   @Override

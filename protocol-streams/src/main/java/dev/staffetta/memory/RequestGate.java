@@ -1,0 +1,146 @@
+package dev.staffetta.memory;
+
+import com.google.common.base.Ticker;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Admits HTTP and WebSocket requests to a {@link MemoryBudget}. Thread-safe.
+ *
+ * <p>A request that waits for memory holds no reservation, so requests cannot deadlock. One that
+ * waits for its client can be aborted, so that slow clients cannot lock others out.
+ */
+public final class RequestGate {
+  /** Half of the time that a request waits for memory. */
+  static final Duration CLIENT_GRACE = Duration.ofSeconds(5);
+
+  private static final RequestGate NODE = new RequestGate(MemoryBudget.node());
+
+  final MemoryBudget budget;
+  final Ticker ticker;
+
+  /** The requests that have a reservation. */
+  private final Set<RequestMemory> holders = ConcurrentHashMap.newKeySet();
+
+  private final Executor later;
+  private final AtomicLong bytesOfWaiters = new AtomicLong();
+
+  public RequestGate(MemoryBudget budget) {
+    this(budget, Ticker.systemTicker(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+  }
+
+  RequestGate(MemoryBudget budget, Ticker ticker, Executor later) {
+    this.budget = budget;
+    this.ticker = ticker;
+    this.later = later;
+    budget.addReclaimer(() -> evictUntil(() -> budget.hasRoomFor(1), RequestMemory::isSlow));
+  }
+
+  /** The gate of this process. */
+  public static RequestGate node() {
+    return NODE;
+  }
+
+  /** Starts a request, which must be closed. */
+  public RequestMemory open() {
+    return new RequestMemory(this);
+  }
+
+  /** Waits for a reservation. What the request already uses is charged meanwhile. */
+  CompletionStage<Reservation> await(String owner, long bytes, long usedBytes) {
+    if (bytesOfWaiters.addAndGet(usedBytes) > budget.limitInBytes() / 16) {
+      bytesOfWaiters.addAndGet(-usedBytes);
+      return CompletableFuture.failedStage(busy());
+    }
+    budget.charge(MemoryUse.HTTP, usedBytes);
+    CompletableFuture<Reservation> result =
+        budget.reserve(MemoryUse.HTTP, owner, bytes).toCompletableFuture();
+    makeRoomUntil(result, owner, bytes);
+    return result.whenComplete(
+        (reserved, failure) -> {
+          bytesOfWaiters.addAndGet(-usedBytes);
+          budget.charge(MemoryUse.HTTP, -usedBytes);
+        });
+  }
+
+  /** Aborts slow clients' requests until the bytes fit. */
+  void makeRoom(String owner, long bytes) {
+    evictUntil(() -> budget.hasRequestRoom(owner, bytes), victimsFor(owner, bytes));
+  }
+
+  void hold(RequestMemory request, boolean hasReservation) {
+    if (hasReservation) {
+      holders.add(request);
+    } else {
+      holders.remove(request);
+    }
+  }
+
+  Refusal busy() {
+    return budget.refuse(0);
+  }
+
+  /** Each round ends when the budget has handed the freed memory to a waiter. */
+  private void makeRoomUntil(CompletableFuture<?> admitted, String owner, long bytes) {
+    later.execute(
+        () -> {
+          if (!admitted.isDone()) {
+            int waiting = budget.waitingTasks();
+            evictUntil(() -> budget.waitingTasks() < waiting, victimsFor(owner, bytes));
+            makeRoomUntil(admitted, owner, bytes);
+          }
+        });
+  }
+
+  /** An owner takes from those who hold more, and from its own requests that have stalled. */
+  private Predicate<RequestMemory> victimsFor(String owner, long bytes) {
+    return other ->
+        other.owner().equals(owner)
+            ? other.isStalled()
+            : other.isSlow()
+                && budget.isWithinRequestShare(owner, bytes)
+                && budget.requestBytesOf(other.owner()) > budget.requestBytesOf(owner);
+  }
+
+  /** Takes the largest request first, of the account that holds most, in the domain that does. */
+  private void evictUntil(BooleanSupplier hasRoom, Predicate<RequestMemory> mayEvict) {
+    if (hasRoom.getAsBoolean()) {
+      return;
+    }
+    record Holder(RequestMemory request, String domain, long ownerBytes, long bytes) {}
+    Map<String, Long> byDomain = new HashMap<>();
+    List<Holder> victims =
+        holders.stream()
+            .filter(mayEvict)
+            .map(
+                request ->
+                    new Holder(
+                        request,
+                        MemoryBudget.domainOf(request.owner()),
+                        budget.requestBytesOf(request.owner()),
+                        request.reservedBytes()))
+            .toList();
+    victims.forEach(victim -> byDomain.merge(victim.domain(), victim.bytes(), Long::sum));
+    victims.stream()
+        .sorted(
+            Comparator.<Holder>comparingLong(victim -> byDomain.get(victim.domain()))
+                .thenComparingLong(Holder::ownerBytes)
+                .thenComparingLong(Holder::bytes)
+                .reversed())
+        .takeWhile(victim -> !hasRoom.getAsBoolean())
+        .forEachOrdered(victim -> victim.request().evict());
+  }
+}
