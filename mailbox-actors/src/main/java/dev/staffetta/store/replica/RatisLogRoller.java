@@ -6,8 +6,11 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
 
 /**
- * Closes the open segment of a Raft log and begins the next, as Ratis does when one is full. Only
- * closed segments can be deleted, and a quiet partition may never fill its open one.
+ * Closes the open segment of a Raft log before it is full. Only closed segments can be deleted, and
+ * a quiet partition may never fill its open one.
+ *
+ * <p>Ratis begins the next segment with the next entry. An empty one would outlast the installation
+ * of a snapshot, and refuse every entry after it.
  */
 final class RatisLogRoller {
   private RatisLogRoller() {}
@@ -25,8 +28,8 @@ final class RatisLogRoller {
       }
       // Both are looked up first, because one must not run without the other.
       Method rollCache = method(cache, "rollOpenSegment", boolean.class);
-      Method rollFile = method(worker, "rollLogSegment", segment.getClass());
-      rollCache.invoke(cache, true);
+      Method rollFile = method(worker, "closeLogSegment", segment.getClass());
+      rollCache.invoke(cache, false);
       rollFile.invoke(worker, segment);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot close the open segment of the Raft log", e);
