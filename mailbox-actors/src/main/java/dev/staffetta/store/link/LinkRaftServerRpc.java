@@ -39,6 +39,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -217,7 +218,7 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
 
   /**
    * Runs {@code next}, on a thread that may block, after a quorum has confirmed that this node
-   * leads a partition. On a sole peer or a follower it runs immediately, as it does if the
+   * leads a partition. On a ready sole peer or a follower it runs immediately, as it does if the
    * requester's term confirms the leadership. The thread switch also keeps the caller's locks away
    * from the one under which Ratis confirms reads.
    */
@@ -228,6 +229,12 @@ public final class LinkRaftServerRpc implements RaftServerRpc, RaftServerAsynchr
     boolean isAlone =
         partition.getRaftConf().getCurrentPeers().size() == 1
             && partition.getRaftConf().getPreviousPeers().isEmpty();
+    if (isAlone
+        && partition.getRaftConf().getPeer(partition.getId()) != null
+        && !partition.getInfo().isLeaderReady()) {
+      // Ratis would answer for a sole peer before it has replayed its log.
+      return CompletableFuture.failedFuture(new LeaderNotReadyException(partition.getMemberId()));
+    }
     boolean isConfirmed =
         requester.filter(term -> FollowerTerms.confirms(term, partition)).isPresent();
     if (isAlone || isConfirmed || !answersReadsAsLeader(partition)) {
