@@ -89,6 +89,19 @@ public record RaftGroupDirectory(Path root, String partition) {
         .toList();
   }
 
+  /**
+   * Whether the term and the log prove what the replica has voted for and acknowledged, even if its
+   * LevelDB is replaced by an older one. An empty log proves nothing, but in a group of two the
+   * other peer has every committed entry. Reads the whole log.
+   */
+  public boolean canVouchWithoutLevelDb() throws IOException {
+    Path meta = current().resolve(META_FILE);
+    return Files.exists(meta)
+        && Files.size(meta) > 0
+        && new RaftLogFiles(current()).findDamage().isEmpty()
+        && (peers().size() == 2 || RaftLogTailRepair.lastCompleteIndex(current()).isPresent());
+  }
+
   /** Marks the replica as damaged, so that it is not started again. */
   public void markDamaged(String reason) {
     try {

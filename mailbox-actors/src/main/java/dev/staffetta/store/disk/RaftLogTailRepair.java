@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * incomplete entry on was ever acknowledged, complete or not, and it is truncated, since a log has
  * no gaps. That does not apply to an entry that was on disk and has been lost. This is recognized
  * by what came later: LevelDB has applied it, or more complete entries follow it than Ratis ever
- * writes between two fsyncs. That is corruption, and it is not truncated.
+ * writes between two fsyncs. That is corruption, and it is not truncated. Nor is an entry that has
+ * {@linkplain RaftSegmentScan#isRotten rotted}, unless no other replica could supply it.
  */
-public final class RaftLogTailRepair {
+final class RaftLogTailRepair {
   private static final Logger log = LoggerFactory.getLogger(RaftLogTailRepair.class);
 
   /** The maximum number of entries that Ratis writes between two fsyncs. */
@@ -58,7 +59,7 @@ public final class RaftLogTailRepair {
    * @return whether LevelDB is ahead of the log, in which case Ratis should start without a log
    * @throws DamagedReplicaException if an entry is missing that was, or may have been, acknowledged
    */
-  public static boolean truncateTornTail(Path directory, long appliedIndex, boolean isSolePeer)
+  static boolean truncateTornTail(Path directory, long appliedIndex, boolean isSolePeer)
       throws IOException {
     List<RaftLogSegment> files = RaftLogSegment.in(directory);
     Optional<RaftLogSegment> open = files.stream().filter(RaftLogSegment::isOpen).findFirst();
@@ -84,7 +85,9 @@ public final class RaftLogTailRepair {
     long brokenIndex = scan.next();
     long lastCompleteAfterBreak = scan.lastBehind().orElse(brokenIndex);
     boolean wasSynced =
-        appliedIndex >= brokenIndex || lastCompleteAfterBreak - brokenIndex >= MAX_UNSYNCED_ENTRIES;
+        (scan.isRotten() && !isSolePeer)
+            || appliedIndex >= brokenIndex
+            || lastCompleteAfterBreak - brokenIndex >= MAX_UNSYNCED_ENTRIES;
     boolean isInLevelDb = isSolePeer && appliedIndex >= lastCompleteAfterBreak;
     if (wasSynced && !isInLevelDb) {
       throw new DamagedReplicaException(

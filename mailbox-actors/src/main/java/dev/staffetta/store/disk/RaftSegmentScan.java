@@ -3,9 +3,11 @@ package dev.staffetta.store.disk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -19,12 +21,21 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * @param isClean whether nothing follows that offset, and no entry is missing
  * @param lastBehind the index of the last complete entry after an incomplete one; empty if none was
  *     found
+ * @param lastTerm the term of the last complete entry; empty if there is none
+ * @param isRotten whether the first incomplete entry was written in full, and has changed since. A
+ *     write that a crash interrupts leaves whole sectors of zeros instead, or a shorter file.
  */
-public record RaftSegmentScan(long next, int end, boolean isClean, OptionalLong lastBehind) {
+public record RaftSegmentScan(
+    long next,
+    int end,
+    boolean isClean,
+    OptionalLong lastBehind,
+    OptionalLong lastTerm,
+    boolean isRotten) {
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int CHECKSUM_BYTES = 4;
   private static final int MAX_VARINT_BYTES = 5;
-  private static final long NO_INDEX = -1;
+  private static final int SECTOR_BYTES = 512;
 
   /**
    * Scans a segment file.
@@ -35,22 +46,47 @@ public record RaftSegmentScan(long next, int end, boolean isClean, OptionalLong 
    */
   public static RaftSegmentScan of(byte[] file, long first, OptionalLong last) {
     if (!Arrays.equals(file, 0, Math.min(HEADER.length, file.length), HEADER, 0, HEADER.length)) {
-      boolean isClean = last.isEmpty() && onlyZeros(file, 0);
-      return new RaftSegmentScan(first, 0, isClean, lastCompleteIndexFrom(file, HEADER.length));
+      return new RaftSegmentScan(
+          first,
+          0,
+          last.isEmpty() && onlyZeros(file, 0, file.length),
+          lastCompleteIndexFrom(file, HEADER.length),
+          OptionalLong.empty(),
+          completeEntry(file, HEADER.length).isPresent());
     }
     int offset = HEADER.length;
     long next = first;
-    while ((last.isEmpty() || next <= last.getAsLong())
-        && completeEntryIndex(file, offset) == next) {
+    OptionalLong lastTerm = OptionalLong.empty();
+    while (next <= last.orElse(Long.MAX_VALUE)) {
+      Optional<TermIndex> entry = completeEntry(file, offset);
+      if (entry.isEmpty() || entry.get().getIndex() != next) {
+        break;
+      }
+      lastTerm = OptionalLong.of(entry.get().getTerm());
       offset = endOf(file, offset);
       next++;
     }
-    boolean isClean = last.isEmpty() ? onlyZeros(file, offset) : next > last.getAsLong();
+    boolean isClean =
+        last.isEmpty() ? onlyZeros(file, offset, file.length) : next > last.getAsLong();
     return new RaftSegmentScan(
         next,
         offset,
         isClean,
-        isClean ? OptionalLong.empty() : lastCompleteIndexFrom(file, offset));
+        isClean ? OptionalLong.empty() : lastCompleteIndexFrom(file, offset),
+        lastTerm,
+        !isClean && isWrittenInFull(file, offset));
+  }
+
+  private static boolean isWrittenInFull(byte[] file, int offset) {
+    int end = endOf(file, offset);
+    for (int sector = (offset / SECTOR_BYTES + 1) * SECTOR_BYTES;
+        sector < end;
+        sector += SECTOR_BYTES) {
+      if (onlyZeros(file, sector, Math.min(sector + SECTOR_BYTES, file.length))) {
+        return false;
+      }
+    }
+    return end >= 0;
   }
 
   /**
@@ -60,33 +96,34 @@ public record RaftSegmentScan(long next, int end, boolean isClean, OptionalLong 
   private static OptionalLong lastCompleteIndexFrom(byte[] file, int from) {
     OptionalLong last = OptionalLong.empty();
     for (int offset = from; offset >= 0; offset = endOf(file, offset)) {
-      long index = completeEntryIndex(file, offset);
-      if (index != NO_INDEX) {
-        last = OptionalLong.of(index);
+      Optional<TermIndex> entry = completeEntry(file, offset);
+      if (entry.isPresent()) {
+        last = OptionalLong.of(entry.get().getIndex());
       }
     }
     return last;
   }
 
-  /** The index of the entry at an offset, or -1 if it is incomplete. */
-  private static long completeEntryIndex(byte[] file, int offset) {
+  /** The entry at an offset; empty if it is incomplete. */
+  private static Optional<TermIndex> completeEntry(byte[] file, int offset) {
     int end = endOf(file, offset);
     if (end < 0) {
-      return NO_INDEX;
+      return Optional.empty();
     }
     int length = end - CHECKSUM_BYTES - offset;
     CRC32C crc = new CRC32C();
     crc.update(file, offset, length);
     if ((int) crc.getValue() != ByteBuffer.wrap(file).getInt(offset + length)) {
-      return NO_INDEX;
+      return Optional.empty();
     }
     int begin = offset + varintBytes(file, offset);
     try {
-      return RaftProtos.LogEntryProto.parseFrom(
-              UnsafeByteOperations.unsafeWrap(file, begin, offset + length - begin))
-          .getIndex();
+      return Optional.of(
+          TermIndex.valueOf(
+              RaftProtos.LogEntryProto.parseFrom(
+                  UnsafeByteOperations.unsafeWrap(file, begin, offset + length - begin))));
     } catch (InvalidProtocolBufferException e) {
-      return NO_INDEX;
+      return Optional.empty();
     }
   }
 
@@ -116,8 +153,8 @@ public record RaftSegmentScan(long next, int end, boolean isClean, OptionalLong 
     return -1;
   }
 
-  private static boolean onlyZeros(byte[] bytes, int from) {
-    for (int i = from; i < bytes.length; i++) {
+  private static boolean onlyZeros(byte[] bytes, int from, int to) {
+    for (int i = from; i < to; i++) {
       if (bytes[i] != 0) {
         return false;
       }

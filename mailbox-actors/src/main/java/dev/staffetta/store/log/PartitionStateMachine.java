@@ -7,9 +7,9 @@ import dev.staffetta.store.api.PartitionStatus;
 import dev.staffetta.store.api.StoreException;
 import dev.staffetta.store.changes.RecentKeys;
 import dev.staffetta.store.disk.DamagedReplicaException;
+import dev.staffetta.store.disk.DurableFile;
 import dev.staffetta.store.disk.RaftGroupDirectory;
-import dev.staffetta.store.disk.RaftLogSegment;
-import dev.staffetta.store.disk.RaftLogTailRepair;
+import dev.staffetta.store.disk.RaftLogFiles;
 import dev.staffetta.store.disk.RaftMetadata;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.encryption.KeyRing;
@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -101,6 +100,9 @@ public final class PartitionStateMachine extends BaseStateMachine {
     /** The replicas on other nodes. */
     List<RaftPeer> otherPeers();
 
+    /** The entry that the running replica's Raft log has at an index. */
+    Optional<TermIndex> logEntryAt(long index);
+
     /** Whether no other node has a replica, or is about to get or lose one. */
     boolean isAlone();
 
@@ -165,8 +167,8 @@ public final class PartitionStateMachine extends BaseStateMachine {
   /** The last entry that is durable in LevelDB; the log is not needed up to it. */
   private volatile Optional<TermIndex> durablePosition = Optional.empty();
 
-  /** When a snapshot was completely received; present until it is installed. */
-  private volatile Optional<Long> snapshotReceivedNanos = Optional.empty();
+  /** By when Ratis should have installed a received snapshot; present until it has. */
+  private volatile Optional<Long> installDeadlineNanos = Optional.empty();
 
   /** Present once continuous backup has asked for this partition's changed keys. */
   private volatile Optional<RecentKeys> recentKeys = Optional.empty();
@@ -281,20 +283,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
     return new ReplicaPeers(getGroupId(), transfers, listener::otherPeers);
   }
 
-  /**
-   * Repairs the tail of the Raft log, which Ratis opens after this state machine is initialized.
-   */
+  /** Checks and repairs the Raft log, which Ratis opens after this state machine is initialized. */
   private void prepareLog(String node) throws IOException {
-    Path files = directory.current();
     List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
-    long applied = durablePosition.map(TermIndex::getIndex).orElse(-1L);
-    if (RaftLogTailRepair.truncateTornTail(files, applied, peers.equals(List.of(node)))) {
-      log.warn("{}: LevelDB is ahead of the Raft log, discarding the log", listener);
-      store().sync();
-      for (RaftLogSegment file : RaftLogSegment.in(files)) {
-        file.delete();
-      }
-    }
+    // Opening LevelDB has fsynced what it replayed, but not the names of its new files.
+    DurableFile.forceDirectory(directory.level());
+    new RaftLogFiles(directory.current()).prepare(durablePosition, peers.equals(List.of(node)));
   }
 
   /**
@@ -453,16 +447,23 @@ public final class PartitionStateMachine extends BaseStateMachine {
     RaftProtos.RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();
     return snapshotReceiver
         .receive(directory, ProtoUtils.toRaftPeer(leader), firstInLog.getIndex() - 1)
-        // Ratis takes null to mean that there is nothing newer than the local state.
-        .thenApply(
-            received -> {
-              if (received.getIndex() <= getLastAppliedTermIndex().getIndex()) {
-                snapshotReceiver.discardReceived(directory, received);
-                return null;
-              }
-              snapshotReceivedNanos = Optional.of(System.nanoTime());
-              return received;
-            });
+        .thenCompose(this::onReceived);
+  }
+
+  private CompletableFuture<TermIndex> onReceived(TermIndex snapshot) {
+    if (snapshot.getIndex() <= getLastAppliedTermIndex().getIndex()) {
+      snapshotReceiver.discardReceived(directory, snapshot);
+      // Ratis takes null to mean that there is nothing newer than the local state.
+      return CompletableFuture.completedFuture(null);
+    }
+    if (listener.logEntryAt(snapshot.getIndex()).isPresent()) {
+      // Ratis would keep a log that reaches this far, even if it conflicts with the snapshot. So it
+      // is never told, and the snapshot is installed when the replica is reopened.
+      installDeadlineNanos = Optional.of(System.nanoTime());
+      return new CompletableFuture<>();
+    }
+    installDeadlineNanos = Optional.of(System.nanoTime() + INSTALL_TIMEOUT_NANOS);
+    return CompletableFuture.completedFuture(snapshot);
   }
 
   /**
@@ -485,14 +486,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Whether a received snapshot has waited too long for Ratis to install it. That happens when a
-   * leader with a longer log takes office just then: it does not poll for the snapshot, and Ratis
-   * accepts no entries until it is polled. Restarting the replica fixes it.
+   * Whether Ratis will not install a received snapshot. That also happens when a leader with a
+   * longer log takes office just then: it does not poll for the snapshot, and Ratis accepts no
+   * entries until it is polled. Restarting the replica fixes it.
    */
   public boolean isStuck() {
-    return snapshotReceivedNanos
-        .filter(at -> System.nanoTime() - at > INSTALL_TIMEOUT_NANOS)
-        .isPresent();
+    return installDeadlineNanos.filter(at -> System.nanoTime() - at >= 0).isPresent();
   }
 
   /** The progress of the snapshot that is being received. */
@@ -542,8 +541,14 @@ public final class PartitionStateMachine extends BaseStateMachine {
         OptionalInt replacedEpoch = hadData ? OptionalInt.of(store().epoch()) : OptionalInt.empty();
         requireOpened().close();
         directory.installReceived();
-        snapshotReceivedNanos = Optional.empty();
+        installDeadlineNanos = Optional.empty();
         open(replacedEpoch);
+      }
+      TermIndex snapshot = durablePosition.orElseThrow();
+      if (!listener.logEntryAt(snapshot.getIndex()).orElse(snapshot).equals(snapshot)) {
+        // Ratis then closes the replica.
+        throw new IOException(
+            "invariant violated: the Raft log conflicts with snapshot " + snapshot);
       }
       getLifeCycle().transition(LifeCycle.State.RUNNING);
     }

@@ -232,6 +232,11 @@ final class Replica implements PartitionStateMachine.Listener {
   }
 
   @Override
+  public Optional<TermIndex> logEntryAt(long index) {
+    return division().map(division -> division.getRaftLog().getTermIndex(index));
+  }
+
+  @Override
   public boolean isAlone() {
     Collection<RaftPeer> all = allPeers();
     return all.size() == 1 && all.iterator().next().getId().equals(server.getId());
@@ -270,7 +275,7 @@ final class Replica implements PartitionStateMachine.Listener {
       return Optional.of(partitionName + " has stopped on this node (" + state.get() + ")");
     }
     return stateMachine.isStuck()
-        ? Optional.of(partitionName + " was received but cannot be moved into place")
+        ? Optional.of(partitionName + " is reopened to install the snapshot that it has received")
         : Optional.empty();
   }
 

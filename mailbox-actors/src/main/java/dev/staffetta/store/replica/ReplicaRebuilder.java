@@ -89,7 +89,7 @@ final class ReplicaRebuilder implements AutoCloseable {
   private long rounds;
 
   /**
-   * When only LevelDB was last fetched again, per partition; if that did not help, repeating it
+   * When a refill was last done or ruled out, per partition; if that did not help, repeating it
    * would not either.
    */
   private final Map<Partition, Long> lastRefillNanos = new HashMap<>();
@@ -263,7 +263,8 @@ final class ReplicaRebuilder implements AutoCloseable {
   /**
    * Rebuilds the replica when there is no leader, as when the other of two peers has no quorum
    * without this one. If the local log is intact, only LevelDB is discarded, so the vote and the
-   * acknowledged entries are kept.
+   * acknowledged entries are kept. Otherwise it waits for a leader, since the peer that answers may
+   * lack entries that only this replica and an absent one have.
    */
   private void refill(Partition partition, Map<RaftPeerId, RaftPeer> others) throws IOException {
     int checks = checksWithoutLeader.merge(partition, 1, Integer::sum);
@@ -278,6 +279,14 @@ final class ReplicaRebuilder implements AutoCloseable {
     }
     for (RaftPeer other : others.values()) {
       if (info(partition, other).isPresent() && isWorthRefilling(partition)) {
+        if (!partition.directory().canVouchWithoutLevelDb()) {
+          lastRefillNanos.put(partition, System.nanoTime());
+          warnOnce(
+              partition,
+              "its local replica cannot vouch for all that it has acknowledged, so it does not vote."
+                  + " Start the partition's other nodes; if they are lost, run 'staffetta recover'");
+          return;
+        }
         fetch(partition, other);
         lastRefillNanos.put(partition, System.nanoTime());
         runOnGroupChangeThread(() -> membership.reopen(partition));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -18,6 +19,7 @@ import net.jqwik.api.Property;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
@@ -35,7 +37,7 @@ class RaftLogTailRepairTest {
 
   /**
    * Only some entries were fsynced. A power cut leaves each later block in any of its earlier
-   * states, padded with zeros.
+   * states, padded with zeros. A sole replica also tolerates a block that ends at any byte.
    */
   @Property(tries = 300)
   void powerCutLosesNoSyncedEntries(@ForAll long seed) throws IOException {
@@ -49,18 +51,22 @@ class RaftLogTailRepairTest {
       byte[] bytes = Files.readAllBytes(file);
       int end = ends.get(ends.size() - 1);
       int from = ends.get(forced);
+      boolean isSolePeer = random.nextBoolean();
       for (int block = from / BLOCK; block * BLOCK < end; block++) {
         int begin = Math.max(from, block * BLOCK);
         int keeps = random.nextInt(3) == 0 ? BLOCK : random.nextInt(4) * random.nextInt(BLOCK);
         int zeroFrom = Math.min((block + 1) * BLOCK, begin + keeps);
+        if (!isSolePeer && zeroFrom < (block + 1) * BLOCK) {
+          int torn = zeroFrom;
+          zeroFrom = ends.stream().filter(at -> at <= torn).reduce(begin, Math::max);
+        }
         Arrays.fill(bytes, zeroFrom, Math.min((block + 1) * BLOCK, bytes.length), (byte) 0);
       }
       int size = random.nextBoolean() ? bytes.length : from + random.nextInt(bytes.length - from);
       Files.write(file, Arrays.copyOf(bytes, size));
 
       OptionalLong asRecovered = RaftLogTailRepair.lastCompleteIndex(directory);
-      assertThat(RaftLogTailRepair.truncateTornTail(directory, NOTHING, random.nextBoolean()))
-          .isFalse();
+      assertThat(RaftLogTailRepair.truncateTornTail(directory, NOTHING, isSolePeer)).isFalse();
       List<Long> left = read(directory);
       assertThat(left)
           .hasSizeBetween(forced, forced + unforced)
@@ -72,6 +78,44 @@ class RaftLogTailRepairTest {
     } finally {
       ReplicaDirectory.delete(directory);
     }
+  }
+
+  /** The entry may have been acknowledged, although LevelDB has not applied it. */
+  @Property(tries = 100)
+  void aRottenEntryIsNotTakenForATornTail(@ForAll long seed) throws IOException {
+    Random random = new Random(seed);
+    Path directory = Files.createTempDirectory("log-end");
+    try {
+      Path file = directory.resolve("log_inprogress_" + FIRST);
+      int entries = 1 + random.nextInt(10);
+      List<Integer> ends = write(file, random, entries);
+      int entry = random.nextInt(entries);
+      int afterLength = ends.get(entry) + 2;
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[random.nextInt(afterLength, ends.get(entry + 1))] ^= (byte) (1 << random.nextInt(8));
+      Files.write(file, bytes);
+
+      assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, NOTHING, false))
+          .isInstanceOf(DamagedReplicaException.class);
+    } finally {
+      ReplicaDirectory.delete(directory);
+    }
+  }
+
+  @Test
+  void aGapBetweenSegmentsIsDamageUnlessLevelDbHasAllBeforeIt(@TempDir Path directory)
+      throws IOException {
+    for (String name : List.of("log_40-49", "log_50-59", "log_inprogress_60")) {
+      write(directory.resolve(name), new Random(6), 10);
+    }
+    Files.delete(directory.resolve("log_50-59"));
+    RaftLogFiles files = new RaftLogFiles(directory);
+
+    assertThatThrownBy(() -> files.prepare(Optional.of(TermIndex.valueOf(3, 58)), false))
+        .isInstanceOf(DamagedReplicaException.class)
+        .hasMessageEndingWith("log_inprogress_60 does not follow entry 49");
+    files.prepare(Optional.of(TermIndex.valueOf(3, 59)), false);
+    assertThat(read(directory)).startsWith(60L).hasSize(10);
   }
 
   @Test
