@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.store.keys.KeyRange;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.replica.RatisInternals;
+import dev.staffetta.store.replica.ReplicaTestAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -16,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,8 +65,9 @@ class SlowDiskTest {
       // Each write path has its own entry in flight.
       CompletionStage<Void> second = leader.writeAtLeader(0, put("b"));
       CompletionStage<Void> third = cluster.node(slow).writeAtLeader(0, put("c"));
-      StoreCluster.soon().until(() -> batches.size() > 1);
-      List<List<LogEntryProto>> sent = List.copyOf(batches);
+      RaftServer.Division stalled = ReplicaTestAccess.division(cluster.node(slow), 0);
+      StoreCluster.soon().until(() -> RatisInternals.isPendingBatchResent(stalled));
+      assertThat(batches).as("only the first copy reaches Ratis").hasSize(1);
       diskResumed.countDown();
       await(first);
       await(second);
@@ -74,7 +78,6 @@ class SlowDiskTest {
       Store next = cluster.leader(0);
       await(next.barrier(0));
       assertThat(pairs(next.reader(0), ALL)).containsExactly("a=1", "b=1", "c=1");
-      assertThat(sent).as("the same again").containsOnly(sent.get(0));
     }
   }
 

@@ -1,16 +1,18 @@
 package dev.staffetta.store.link;
 
+import dev.staffetta.async.Stages;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -26,7 +28,8 @@ import org.apache.ratis.util.ProtoUtils;
  * <p>Ratis mistakes a batch for the one that it is already writing if both begin with the same
  * entry, and reports all of it as durable once the other is, even if it is longer or comes from a
  * newly elected leader. So a different batch is refused until the current one is written, and the
- * sender retries.
+ * sender retries. Nor does a resent copy of the same batch reach Ratis, which may answer it as it
+ * did the batch before. It gets the first copy's reply.
  *
  * <p>Ratis also checks an append's term under the replica's lock, but writes the entries later, on
  * another thread. In between the replica may vote for a candidate that lacks them, so the term is
@@ -42,12 +45,11 @@ final class AppendEntriesGuard {
    */
   private static final long ELECTION_WAIT_MILLIS = 500;
 
-  /** Each waiting request keeps its own copy of the batch in memory, until the write ends. */
-  private static final int MAX_WAITING_REQUESTS = 2;
-
-  /** Slows down the sender, who resends the whole batch soon after a refusal. */
-  private static final Executor REFUSAL_DELAY =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+  /**
+   * How long a resent batch waits for the first copy. Each request stays in memory while it waits,
+   * so this is less than the time after which the leader sends the next.
+   */
+  private static final long RESEND_WAIT_MILLIS = 2_000;
 
   private final RaftServer server;
   private final RaftMembershipGuard membershipGuard = new RaftMembershipGuard();
@@ -84,26 +86,14 @@ final class AppendEntriesGuard {
    * A batch of entries that is being written to disk.
    *
    * @param replica the replica; if it has been closed since, the write is no longer waited for
-   * @param waitingRequests the number of requests that wait for the batch, which may have been
-   *     resent
-   * @param done completes when the last of those requests is answered
+   * @param reply completes after the write has ended; always fails for a pseudo-batch
    */
   private record PendingWrite(
       RaftServer.Division replica,
       BatchId batch,
-      int waitingRequests,
-      CompletableFuture<Void> done) {
-    /** Whether another request may run beside this write. */
-    boolean admits(BatchId other) {
-      return batch.equals(other) && !batch.isNotification();
-    }
-
-    boolean isResentTooOften(BatchId other) {
-      return admits(other) && waitingRequests >= MAX_WAITING_REQUESTS;
-    }
-
-    PendingWrite with(int delta) {
-      return new PendingWrite(replica, batch, waitingRequests + delta, done);
+      CompletableFuture<AppendEntriesReplyProto> reply) {
+    PendingWrite(RaftServer.Division replica, BatchId batch) {
+      this(replica, batch, new CompletableFuture<>());
     }
   }
 
@@ -124,29 +114,71 @@ final class AppendEntriesGuard {
     }
     RaftGroupId partition = partition(request.getServerRequest());
     RaftServer.Division replica = server.getDivision(partition);
-    BatchId batch = BatchId.of(request);
-    if (pending(partition).filter(write -> write.isResentTooOften(batch)).isPresent()) {
-      CompletableFuture<AppendEntriesReplyProto> refusal = new CompletableFuture<>();
-      REFUSAL_DELAY.execute(() -> refusal.completeExceptionally(busyException(batch)));
-      return refusal;
+    PendingWrite write = new PendingWrite(replica, BatchId.of(request));
+    PendingWrite current = register(partition, write);
+    if (!current.batch().equals(write.batch())) {
+      throw busyException(current.batch());
     }
-    beginWrite(partition, replica, batch);
+    if (!current.equals(write)) {
+      return current.reply().copy().orTimeout(RESEND_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       reply = server.appendEntriesAsync(request);
     } catch (IOException | RuntimeException e) {
-      endWrite(partition, replica);
+      endWrite(partition, write);
       throw e;
     }
-    return reply
-        .thenApply(
-            answer -> {
-              if (answer.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-                membershipGuard.restoreAfterAppend(replica, request.getEntriesList());
-              }
-              return inCurrentTerm(answer, request, replica);
-            })
-        .whenComplete((answer, failure) -> endWrite(partition, replica));
+    var unused =
+        reply
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure != null) {
+                    // Ratis chains each append to the one before, so all later ones would fail too.
+                    ReplicaStopper.stop(replica, "an append has failed: " + Stages.cause(failure));
+                  }
+                })
+            .thenApply(answer -> verified(answer, request, replica))
+            .whenComplete(
+                (answer, failure) -> {
+                  pendingWrites.remove(partition, write);
+                  if (failure == null) {
+                    write.reply().complete(answer);
+                  } else {
+                    write.reply().completeExceptionally(failure);
+                  }
+                });
+    return write.reply();
+  }
+
+  private AppendEntriesReplyProto verified(
+      AppendEntriesReplyProto reply,
+      AppendEntriesRequestProto request,
+      RaftServer.Division replica) {
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      membershipGuard.restoreAfterAppend(replica, request.getEntriesList());
+      requireFlushed(request, replica);
+    }
+    return inCurrentTerm(reply, request, replica);
+  }
+
+  /**
+   * Ratis acknowledges the entries that its log has already without waiting for their fsync. That
+   * can be pending for those that this replica appended as an earlier leader, but for no others.
+   */
+  private static void requireFlushed(
+      AppendEntriesRequestProto request, RaftServer.Division replica) {
+    LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
+    if (replica.getRaftLog().getFlushIndex() < last.getIndex()) {
+      if (last.getTerm() == request.getLeaderTerm()) {
+        ReplicaStopper.stop(
+            replica,
+            "invariant violated: Ratis acknowledged entry "
+                + last.getIndex()
+                + " before its fsync");
+      }
+      throw new CompletionException(busyException(BatchId.of(request)));
+    }
   }
 
   /** Turns an acknowledgement into a rejection if the replica has moved on to a later term. */
@@ -183,13 +215,12 @@ final class AppendEntriesGuard {
         .ifPresent(
             current ->
                 current
-                    .done()
-                    .copy()
+                    .reply()
+                    .handle((reply, failure) -> null)
                     .completeOnTimeout(null, ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .join());
-    try {
-      beginWrite(partition, replica, BatchId.ELECTION);
-    } catch (IOException busy) {
+    PendingWrite election = new PendingWrite(replica, BatchId.ELECTION);
+    if (!register(partition, election).equals(election)) {
       RaftRpcRequestProto header = request.getServerRequest();
       return StartLeaderElectionReplyProto.newBuilder()
           .setServerReply(
@@ -203,7 +234,7 @@ final class AppendEntriesGuard {
     try {
       return server.startLeaderElection(request);
     } finally {
-      endWrite(partition, replica);
+      endWrite(partition, election);
     }
   }
 
@@ -218,11 +249,15 @@ final class AppendEntriesGuard {
       throws IOException {
     RaftGroupId partition = partition(request.getServerRequest());
     RaftServer.Division replica = server.getDivision(partition);
-    beginWrite(partition, replica, BatchId.notification(request.getLeaderTerm()));
+    PendingWrite write = new PendingWrite(replica, BatchId.notification(request.getLeaderTerm()));
+    PendingWrite current = register(partition, write);
+    if (!current.equals(write)) {
+      throw busyException(current.batch());
+    }
     try {
       return server.installSnapshot(membershipGuard.filterNotification(replica, request));
     } finally {
-      endWrite(partition, replica);
+      endWrite(partition, write);
     }
   }
 
@@ -246,37 +281,18 @@ final class AppendEntriesGuard {
     return ProtoUtils.toRaftGroupId(header.getRaftGroupId());
   }
 
-  private void beginWrite(RaftGroupId partition, RaftServer.Division replica, BatchId batch)
-      throws IOException {
-    PendingWrite created = new PendingWrite(replica, batch, 1, new CompletableFuture<>());
-    PendingWrite current =
-        pendingWrites.compute(
-            partition,
-            (key, before) -> {
-              if (before == null || !before.replica().equals(replica)) {
-                return created;
-              }
-              return before.admits(batch) ? before.with(1) : before;
-            });
-    if (!current.equals(created) && !current.admits(batch)) {
-      throw busyException(current.batch());
-    }
+  /** Begins a write unless the replica has a pending one, and returns whichever is pending now. */
+  private PendingWrite register(RaftGroupId partition, PendingWrite write) {
+    return pendingWrites.merge(
+        partition,
+        write,
+        (before, next) -> before.replica().equals(next.replica()) ? before : next);
   }
 
-  private void endWrite(RaftGroupId partition, RaftServer.Division replica) {
-    PendingWrite before = pendingWrites.get(partition);
-    PendingWrite after =
-        pendingWrites.computeIfPresent(
-            partition,
-            (key, current) -> {
-              if (!current.replica().equals(replica)) {
-                return current;
-              }
-              return current.waitingRequests() == 1 ? null : current.with(-1);
-            });
-    if (before != null && after == null) {
-      before.done().complete(null);
-    }
+  /** Ends a write that has no reply to share. */
+  private void endWrite(RaftGroupId partition, PendingWrite write) {
+    pendingWrites.remove(partition, write);
+    write.reply().completeExceptionally(busyException(write.batch()));
   }
 
   private static IOException busyException(BatchId batch) {

@@ -252,13 +252,16 @@ final class LinkListener {
    * Rejects a request for a group that is still being opened. Ratis would accept a snapshot
    * notification then, and start the group's follower state for it; its own start then fails, and
    * the replica never catches up. A group has no role until that moment has passed. Ratis rejects
-   * an append then too, but logs it as an error.
+   * an append then too, and once the group has stopped, but logs each as an error.
    */
   private RaftServer.Division requireStarted(RaftRpcRequestProto header) throws IOException {
     RaftServer.Division group =
         server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     if (group.getInfo().getCurrentRole() == null) {
       throw new ServerNotReadyException(group.getMemberId() + " is still being opened");
+    }
+    if (group.getInfo().getLifeCycleState().isClosingOrClosed()) {
+      throw new ServerNotReadyException(group.getMemberId() + " has stopped");
     }
     return group;
   }

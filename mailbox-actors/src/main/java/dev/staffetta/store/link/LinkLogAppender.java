@@ -479,11 +479,11 @@ final class LinkLogAppender extends LogAppenderBase implements NodeHeartbeatSend
     } finally {
       if (isHeartbeat(request)) {
         isHeartbeatInFlight = false;
-        if (failure != null) {
-          wakeUp();
-        }
       } else {
         isBatchInFlight = false;
+      }
+      if (failure != null) {
+        wakeUp();
       }
       followerAppenders.wakeAll();
     }

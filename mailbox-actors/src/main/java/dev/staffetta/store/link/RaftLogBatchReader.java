@@ -32,7 +32,7 @@ final class RaftLogBatchReader {
     long sizeInBytes = 0;
     long end = log.getNextIndex();
     for (long index = first; index < end; index++) {
-      LogEntryProto entry = log.get(index);
+      LogEntryProto entry = read(log, index);
       if (entry == null) {
         break;
       }
@@ -43,5 +43,17 @@ final class RaftLogBatchReader {
       batch.add(entry);
     }
     return batch;
+  }
+
+  private LogEntryProto read(RaftLog log, long index) throws RaftLogIOException {
+    try {
+      return log.get(index);
+    } catch (RaftLogIOException e) {
+      if (log.getTermIndex(index) != null) {
+        // It was not truncated meanwhile, so the follower would wait for it for ever.
+        ReplicaStopper.stop(leader, "entry " + index + " of its Raft log cannot be read: " + e);
+      }
+      throw e;
+    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -21,6 +22,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Test;
 
 /** Uses a fake Raft server whose append replies the test releases. */
@@ -66,14 +68,22 @@ class AppendEntriesGuardTest {
                 switch (method.getName()) {
                   case "getInfo" -> answeringOne(DivisionInfo.class);
                   case "getRaftLog" -> answeringOne(RaftLog.class);
+                  case "getMemberId", "close" -> null;
                   default -> proxy == arguments[0];
                 });
   }
 
-  /** The replica is in term 1, and its next index is 1. */
+  /** The replica runs in term 1, its next index is 1, and it has fsynced whatever it got. */
   private static Object answeringOne(Class<?> type) {
     return Proxy.newProxyInstance(
-        RaftServer.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> 1L);
+        RaftServer.class.getClassLoader(),
+        new Class<?>[] {type},
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "getFlushIndex" -> Long.MAX_VALUE;
+              case "getLifeCycleState" -> LifeCycle.State.RUNNING;
+              default -> 1L;
+            });
   }
 
   private CompletableFuture<AppendEntriesReplyProto> append(long term, long first, long last)
@@ -113,33 +123,28 @@ class AppendEntriesGuardTest {
   }
 
   @Test
-  void resentBatchAndHeartbeatsAreAcceptedDuringAPendingWrite() throws IOException {
+  void aResentBatchGetsTheFirstCopysReplyAndHeartbeatsPass() throws IOException {
     assertTaken(1, 5, 6);
-    assertTaken(1, 5, 6);
+    CompletableFuture<AppendEntriesReplyProto> resent = append(1, 5, 6);
     assertTaken(1, 7, 6);
-    assertThat(written).hasSize(3);
-    writeNext();
-    assertRefused(1, 7, 9);
-    writeNext();
-    assertTaken(1, 7, 9);
     assertThat(written).hasSize(2);
+    assertRefused(1, 7, 9);
+    assertThat(resent).isNotDone();
+    writeNext();
+    assertThat(resent).isCompleted();
+    assertTaken(1, 7, 9);
   }
 
   @Test
   void resendsDoNotAccumulateWhileTheDiskHangs() throws IOException {
-    for (int i = 0; i < 100; i++) {
-      var unused = append(1, 5, 6);
-    }
+    CompletableFuture<AppendEntriesReplyProto> first = append(1, 5, 6);
 
-    assertThat(written).hasSize(2);
     assertThat(append(1, 5, 6))
         .failsWithin(Duration.ofMinutes(1))
-        .withThrowableThat()
-        .withMessageContaining("entries 5 to 6 are not on the disk yet");
-    writeNext();
-    writeNext();
-    assertTaken(1, 5, 6);
+        .withThrowableOfType(ExecutionException.class);
     assertThat(written).hasSize(1);
+    writeNext();
+    assertThat(first).isCompleted();
   }
 
   @Test
