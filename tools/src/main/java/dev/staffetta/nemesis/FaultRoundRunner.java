@@ -106,20 +106,18 @@ final class FaultRoundRunner implements AutoCloseable {
       Path key = directory.resolveSibling(directory.getFileName() + ".key");
       settings.add(ServerProcess.masterKeySetting(key));
     }
+    boolean strikesDisks =
+        Stream.of(FaultKind.DISK, FaultKind.SLOW, FaultKind.POWER, FaultKind.AWAY, FaultKind.SPLIT)
+            .anyMatch(kinds::contains);
     ProcessCluster cluster =
         new ProcessCluster(
             directory,
             String.join(" ", ProcessCluster.JAVA_OPTIONS, javaOptions, agent),
-            Stream.of(
-                    FaultKind.DISK,
-                    FaultKind.SLOW,
-                    FaultKind.POWER,
-                    FaultKind.AWAY,
-                    FaultKind.SPLIT)
-                .anyMatch(kinds::contains),
+            strikesDisks,
             settings);
-    if (!cluster.hasSmallDisks() && this.kinds.remove(FaultKind.DISK)) {
-      out.accept("this process may not mount a file system, so no disk is filled");
+    if (strikesDisks && !cluster.hasSmallDisks()) {
+      this.kinds.removeAll(List.of(FaultKind.DISK, FaultKind.POWER));
+      out.accept(ProcessCluster.NO_DISKS);
     }
     if (nodes == 1) {
       this.kinds.removeAll(List.of(FaultKind.CUT, FaultKind.AWAY, FaultKind.FLIP, FaultKind.LOSE));

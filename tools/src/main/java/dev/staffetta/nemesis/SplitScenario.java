@@ -51,6 +51,9 @@ final class SplitScenario implements Scenario {
             Stream.of(FaultRoundRunner.SETTINGS, SplitInjector.SETTINGS, relay.settings())
                 .flatMap(List::stream)
                 .toList());
+    if (!cluster.hasSmallDisks()) {
+      out.accept(ProcessCluster.NO_DISKS);
+    }
     this.context =
         ScenarioContext.set(cluster, relayPlan.nodes(), ScenarioContext.Accounts.numbered(0), out);
   }

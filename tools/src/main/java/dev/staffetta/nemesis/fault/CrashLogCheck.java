@@ -43,7 +43,7 @@ public final class CrashLogCheck {
               + "|Arithmetic)Exception"
               + "|(Assertion|StackOverflow|OutOfMemory|NoSuchMethod|NoClassDefFound|Match)Error"
               + "| ERROR .* ([Ii]nternal error|a bug in )"
-              + "|cannot rejoin: "
+              + "|cannot rejoin: |invariant violated"
               + "|A fatal error has been detected by the Java Runtime");
 
   private CrashLogCheck() {}

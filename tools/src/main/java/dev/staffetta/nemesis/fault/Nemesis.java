@@ -191,7 +191,9 @@ public final class Nemesis {
     Random random = new Random(cut.seed());
     for (int node : cut.nodes()) {
       cluster.speedUpDisk(node);
-      cluster.files(node).dropUnsyncedWrites(cluster.process(node).pid(), random);
+      if (cluster.hasSmallDisks()) {
+        cluster.cutPower(node, random);
+      }
     }
   }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.nemesis.load.NodeAddress;
 import dev.staffetta.process.ServerProcess;
-import dev.staffetta.process.SmallDisk;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,6 +58,10 @@ public final class ProcessCluster implements AutoCloseable {
   /** A system property with further JVM options for the nodes of every cluster. */
   public static final String JAVA_OPTIONS_PROPERTY = "staffetta.nemesis.java-options";
 
+  /** Why faults are skipped unless a cluster {@link #hasSmallDisks}. */
+  public static final String NO_DISKS =
+      "no disk is filled and no power is cut: that needs root, loop devices, e2fsprogs and xfsprogs";
+
   private static final int MAX_NODES = 30;
   public static final int MAX_PROXIED_NODES = 5;
 
@@ -79,7 +83,7 @@ public final class ProcessCluster implements AutoCloseable {
   private final List<Integer> raftPorts;
   private final Map<Integer, ServerProcess> processes = new TreeMap<>();
   private final Map<Integer, List<String>> ownSettings = new HashMap<>();
-  private final Map<Integer, SmallDisk> disks = new LinkedHashMap<>();
+  private final Map<Integer, LoopDisk> disks = new LinkedHashMap<>();
   private final Thread atExit = new Thread(this::clearAway);
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -92,8 +96,8 @@ public final class ProcessCluster implements AutoCloseable {
    *
    * @param directory an empty, absolute directory for all nodes' data
    * @param javaOptions JVM options for every node
-   * @param strikesDisks enables slow and full disks; each node then gets a small file system, if
-   *     this process may mount one
+   * @param strikesDisks enables slow and full disks, and power cuts; each node then gets a small
+   *     file system, if this process may mount one
    */
   public ProcessCluster(Path directory, String javaOptions, boolean strikesDisks)
       throws IOException, InterruptedException {
@@ -143,7 +147,7 @@ public final class ProcessCluster implements AutoCloseable {
     this.directory = Files.createDirectories(directory);
     this.slowDisks = new SlowDisks(directory);
     this.javaOptions = strikesDisks ? javaOptions + " " + slowDisks.javaOption() : javaOptions;
-    this.hasSmallDisks = strikesDisks && SmallDisk.isPossible(directory);
+    this.hasSmallDisks = strikesDisks && LoopDisk.isPossible(directory);
     Runtime.getRuntime().addShutdownHook(atExit);
     List<Integer> ports = FreePorts.take(2 * MAX_NODES);
     this.actorPorts = ports.subList(0, MAX_NODES);
@@ -206,7 +210,7 @@ public final class ProcessCluster implements AutoCloseable {
   /** Adds a node with its settings file, without starting it. */
   public void prepare(int number) throws IOException, InterruptedException {
     if (hasSmallDisks) {
-      disks.put(number, SmallDisk.mount(directory.resolve("node" + number), DISK_MEBIBYTES));
+      disks.put(number, LoopDisk.mount(directory.resolve("node" + number), DISK_MEBIBYTES));
     }
     ServerProcess process =
         new ServerProcess(
@@ -376,12 +380,18 @@ public final class ProcessCluster implements AutoCloseable {
     disks.get(number).fill((untilItStops ? STOP_BELOW_MEBIBYTES : REFUSE_BELOW_MEBIBYTES) * 3 / 4);
   }
 
-  public void clearDisk(int number) throws IOException, InterruptedException {
+  public void clearDisk(int number) throws IOException {
     disks.get(number).clear();
   }
 
-  VolumeFaults files(int number) {
-    return new VolumeFaults(directory.resolve("node" + number), slowDisks.directory());
+  /** Takes from a killed node what it has not synced, or some of that. */
+  void cutPower(int number, Random random) throws IOException, InterruptedException {
+    files(number).writeBackSome(disks.get(number), random);
+    disks.get(number).cutPower();
+  }
+
+  StoreFiles files(int number) {
+    return new StoreFiles(directory.resolve("node" + number));
   }
 
   /** How many lines of a node's log have a text. */
@@ -584,7 +594,7 @@ public final class ProcessCluster implements AutoCloseable {
     if (namespaces.isPresent()) {
       namespaces.get().close();
     }
-    for (SmallDisk disk : disks.values()) {
+    for (LoopDisk disk : disks.values()) {
       disk.close();
     }
   }

@@ -4,6 +4,7 @@ import dev.staffetta.process.AgentJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /** Slows down the disks of nodes that were started with {@link #javaOption}. */
@@ -21,11 +22,6 @@ final class SlowDisks {
     return directory.resolve("agent.jar");
   }
 
-  /** Where the agent keeps its records. */
-  Path directory() {
-    return directory;
-  }
-
   String javaOption() {
     return "-javaagent:" + agent() + "=" + directory;
   }
@@ -34,7 +30,7 @@ final class SlowDisks {
   void slowDown(long pid, Duration longer) throws IOException {
     // Replace the file atomically, since the process polls it.
     Path written = Files.writeString(directory.resolve("next"), Long.toString(longer.toMillis()));
-    Files.move(written, SlowFsyncAgent.order(directory, pid));
+    Files.move(written, SlowFsyncAgent.order(directory, pid), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** From now on each fsync of that process fails, as with EIO. */

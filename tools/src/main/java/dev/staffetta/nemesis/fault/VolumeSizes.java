@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * The sizes of all volumes of a cluster at one moment. Hard links to one file count once.
  *
- * @param byFile by {@link SlowFsyncAgent#identity}
+ * @param byFile by inode and name
  */
 public record VolumeSizes(Map<String, Long> byFile) {
   public static VolumeSizes of(ProcessCluster cluster) throws IOException {
@@ -18,7 +19,8 @@ public record VolumeSizes(Map<String, Long> byFile) {
     for (int node : cluster.numbers()) {
       for (Path volume : cluster.files(node).volumes()) {
         try {
-          sizes.put(SlowFsyncAgent.identity(volume), Files.size(volume));
+          BasicFileAttributes file = Files.readAttributes(volume, BasicFileAttributes.class);
+          sizes.put(file.fileKey() + "-" + volume.getFileName(), file.size());
         } catch (NoSuchFileException compactedMeanwhile) {
           // Compacted meanwhile; its live data counts in the new volume.
         }

@@ -35,6 +35,7 @@ class CrashLogCheckTest {
         ERROR + "d.s.listen.SelectorThread    Internal error while handling a socket; closing it",
         ERROR + "d.staffetta.listen.Listener  imap-7: a bug in opening the session",
         ERROR + "dev.staffetta.node.Node      cannot rejoin: no region; the node stops",
+        ERROR + "d.s.store.replica.Partition  partition 1: invariant violated: the log has a gap",
         "# A fatal error has been detected by the Java Runtime Environment:",
         "java.lang.OutOfMemoryError: Java heap space",
         "Caused by: java.lang.NullPointerException: null",
