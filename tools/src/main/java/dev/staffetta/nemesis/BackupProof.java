@@ -1,5 +1,8 @@
 package dev.staffetta.nemesis;
 
+import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.backup.shipping.ShippingStatus;
+import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.history.BackupChecker;
 import dev.staffetta.nemesis.history.Folder;
@@ -17,13 +20,16 @@ import dev.staffetta.store.disk.ReplicaDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -62,10 +68,53 @@ final class BackupProof implements AutoCloseable {
   /** Has another release restore the backups and serve their mail. */
   BackupProof(ScenarioContext context, Path restoringProgram, Consumer<String> out)
       throws IOException {
+    this(context, restoringProgram, context.cluster().directory().resolve("backup-proof"), out);
+  }
+
+  /** Keeps the backups and their key in this directory. */
+  BackupProof(ScenarioContext context, Path restoringProgram, Path directory, Consumer<String> out)
+      throws IOException {
     this.restoringProgram = restoringProgram;
     this.context = context;
     this.out = out;
-    this.directory = Files.createDirectories(context.cluster().directory().resolve("backup-proof"));
+    this.directory = Files.createDirectories(directory);
+  }
+
+  /** Generates a key, and returns the setting for a continuous backup into this directory. */
+  static String continuousSetting(Path directory) throws IOException {
+    Path key = Files.createDirectories(directory).resolve("key");
+    Files.writeString(key, UUID.randomUUID().toString());
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    return """
+        staffetta.backup {
+          destination = "%s", key-file = "%s", continuous { enabled = true, interval = 1s }
+        }"""
+        .formatted(Files.createDirectories(directory.resolve("backups")), key);
+  }
+
+  /** Waits until the continuous backup has all that is acknowledged now, and returns its time. */
+  Instant awaitShipped() throws IOException, InterruptedException {
+    Instant now = Instant.now();
+    if (!Await.within(
+        ScenarioContext.HEALS_WITHIN,
+        () -> shipping().upTo().map(Instant::parse).filter(now::isBefore).isPresent())) {
+      throw new IOException("the continuous backup does not catch up: " + shipping());
+    }
+    return Instant.now();
+  }
+
+  private ShippingStatus shipping() throws IOException, InterruptedException {
+    return AdminJson.readResponse(
+        new ClusterAdmin(context.cluster())
+            .call("GET", "/v1/backup/continuous", "", 0, ScenarioContext.HEALS_WITHIN),
+        ShippingStatus.class);
+  }
+
+  /** Restores and checks the present state from the continuous backup. */
+  List<Violation> checkShipped() throws IOException, InterruptedException {
+    long began = context.recorder().now();
+    awaitShipped();
+    return check(new Taken("now", new TimeSpan(began, context.recorder().now()), 1));
   }
 
   /** Begins a backup at a random node shortly before a fault that is due after this time. */
@@ -213,7 +262,8 @@ final class BackupProof implements AutoCloseable {
     return violations;
   }
 
-  private List<String> arguments(String... command) {
+  /** A command with the destination and its key. */
+  List<String> arguments(String... command) {
     List<String> arguments = new ArrayList<>(List.of(command));
     arguments.addAll(
         List.of(

@@ -125,6 +125,23 @@ public final class NemesisCommand implements Callable<Integer> {
   private Mutant mutant;
 
   @Option(
+      names = "--swap",
+      paramLabel = "FILE.java",
+      split = ",",
+      description = "Compile these sources, and run the nodes with them instead of the built ones.")
+  private List<Path> swappedSources = List.of();
+
+  @Option(
+      names = "--double-faults",
+      arity = "0..1",
+      split = ",",
+      paramLabel = "RECOVERY",
+      description =
+          "Strike again inside a recovery, in each of --rounds (default 3). Recoveries:"
+              + " ${COMPLETION-CANDIDATES} (default: all).")
+  private List<Recovery> recoveries = List.of();
+
+  @Option(
       names = "--recovery",
       description = "Measure the failover time of a killed node's mailboxes.")
   private boolean measuresRecovery;
@@ -379,13 +396,28 @@ public final class NemesisCommand implements Callable<Integer> {
   }
 
   private String javaOptions(Path data) throws IOException {
+    if (!swappedSources.isEmpty()) {
+      if (mutant != null) {
+        throw new ParameterException(command.commandLine(), "--swap excludes --mutant");
+      }
+      return MutantBuild.javaOption(
+          swappedSources, ServerProcess.repository(), data.resolve("mutant"));
+    }
     return mutant == null
         ? ""
         : MutantBuild.javaOption(mutant, ServerProcess.repository(), data.resolve("mutant"));
   }
 
   private Optional<Scenario> scenario(Path data) throws IOException, InterruptedException {
-    if (measuresRecovery) {
+    if (isGiven("--double-faults")) {
+      List<Recovery> planned =
+          Recovery.ofSeed(
+              seed,
+              isGiven("--rounds") ? rounds : 3,
+              recoveries.isEmpty() ? List.of(Recovery.values()) : recoveries);
+      return Optional.of(
+          new DoubleFaultScenario(data, planned, seed, javaOptions(data), NemesisCommand::say));
+    } else if (measuresRecovery) {
       return Optional.of(
           new FailoverScenario(program(), data, nodes, kills, seed, NemesisCommand::say));
     } else if (isGiven("--sick-node")) {

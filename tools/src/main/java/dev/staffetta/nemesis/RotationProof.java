@@ -46,16 +46,20 @@ final class RotationProof {
    * the fault is due, which is after its delay, or in every second case some seconds later.
    */
   void begin(Duration delay, Random random) throws IOException, InterruptedException {
-    int position = random.nextInt(cluster.numbers().size());
+    request(random.nextInt(cluster.numbers().size()));
+    Thread.sleep(
+        delay.toMillis() + (random.nextBoolean() ? 0 : random.nextInt(MAX_HEAD_START_MILLIS)));
+    printProgress();
+  }
+
+  /** Asks for a rotation, first on the node at this position. */
+  void request(int position) throws IOException, InterruptedException {
     int key = call("POST", "/v1/encryption/rotate", position).targetKey();
     // A request does nothing while the previous key is still on its way to the nodes.
     if (key > newestKey) {
       newestKey = key;
       rotations++;
     }
-    Thread.sleep(
-        delay.toMillis() + (random.nextBoolean() ? 0 : random.nextInt(MAX_HEAD_START_MILLIS)));
-    printProgress();
   }
 
   /** Records a violation unless every node ends with the newest key alone, in ring and volumes. */

@@ -91,7 +91,7 @@ final class ScenarioContext implements AutoCloseable {
     if (!unwell.isEmpty()) {
       throw new IOException(unwell + " not ready " + HEALS_WITHIN + " after the start");
     }
-    administer("", "domain", "add", "example.com");
+    administer("domain", "add", "example.com");
     create(accounts);
   }
 
@@ -127,7 +127,7 @@ final class ScenarioContext implements AutoCloseable {
     if (!addresses.isEmpty()) {
       Path file = cluster.directory().resolve("accounts.csv");
       Files.write(file, addresses.stream().map(account -> account + "," + PASSWORD).toList());
-      administer("", "account", "import", file.toString());
+      administer("account", "import", file.toString());
     }
   }
 
@@ -149,9 +149,9 @@ final class ScenarioContext implements AutoCloseable {
             .formatted(mail.size(), mail.stream().mapToLong(AgedAccount::size).sum(), filling));
   }
 
-  private void administer(String input, String... arguments)
-      throws IOException, InterruptedException {
-    cluster.administer(HEALS_WITHIN, out, input, arguments);
+  /** Runs an admin command on node 1, and retries it while leaders are being balanced. */
+  void administer(String... arguments) throws IOException, InterruptedException {
+    cluster.administer(HEALS_WITHIN, out, "", arguments);
   }
 
   ProcessCluster cluster() {
@@ -208,6 +208,11 @@ final class ScenarioContext implements AutoCloseable {
       violations = HistoryChecker.check(recorder.history());
     }
     return violations;
+  }
+
+  /** What the history shows without final reads, for a cluster that does not become healthy. */
+  List<Violation> checkSoFar() {
+    return HistoryChecker.check(recorder.history()).stream().filter(v -> !v.maySettle()).toList();
   }
 
   /**

@@ -228,7 +228,7 @@ final class SplitInjector {
             admin.await(proposer, "it has split", LIMIT, s -> s.partitions().size() == count);
             if (missed.isTruncated()) {
               Thread.sleep(COUNTS_AS_ABSENT.toMillis());
-              writeBallast(proposer);
+              writeBallast(context, proposer, lastAccounts().get(0), BALLAST_MEGABYTES, random);
             }
           });
     }
@@ -241,10 +241,7 @@ final class SplitInjector {
   private String loseParent(SplitStep step, PartitionStatus parent)
       throws IOException, InterruptedException {
     int node = random.nextBoolean() ? leader(parent) : follower(parent, 0);
-    UUID group =
-        UUID.nameUUIDFromBytes(
-            (CLUSTER_NAME + "/" + parent.number()).getBytes(StandardCharsets.UTF_8));
-    Path replica = cluster.directory().resolve("node" + node + "/store/raft/" + group);
+    Path replica = replica(cluster, node, parent.number()).root();
     audit.allowRebuild(node, parent.number());
     audit.allowRebuild(node, count - 1);
     try (Breakpoints held = new Breakpoints(cluster, step, List.of(node))) {
@@ -254,6 +251,14 @@ final class SplitInjector {
     return "node" + node + " loses the parent at " + step.name().toLowerCase(Locale.ROOT);
   }
 
+  /** Where a node of a cluster with {@link #SETTINGS} keeps a partition. */
+  static ReplicaDirectory replica(ProcessCluster cluster, int node, int partition) {
+    UUID group =
+        UUID.nameUUIDFromBytes((CLUSTER_NAME + "/" + partition).getBytes(StandardCharsets.UTF_8));
+    return new ReplicaDirectory(
+        cluster.directory().resolve("node" + node + "/store/raft/" + group));
+  }
+
   private static void deleteReplica(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new IOException("there is no replica in " + directory);
@@ -261,13 +266,16 @@ final class SplitInjector {
     ReplicaDirectory.delete(directory);
   }
 
-  /** Fills the parent's log with mail that is removed again, in a folder that nobody reads. */
-  private void writeBallast(int node) throws IOException {
-    int port = cluster.process(node).ports().imap();
+  /** Fills an account's log with mail that is removed again, in a folder that nobody reads. */
+  static void writeBallast(
+      ScenarioContext context, int node, String account, int megabytes, Random random)
+      throws IOException {
+    int port = context.cluster().process(node).ports().imap();
     try (ImapClient imap = new ImapClient(port, RoundContext.REPLY_DEADLINE)) {
-      imap.login(lastAccounts().get(0), context.scene().password());
-      imap.ok("CREATE Ballast");
-      for (int i = 0; i < BALLAST_MEGABYTES; i++) {
+      imap.login(account, context.scene().password());
+      // A failed attempt may have left it.
+      imap.command("CREATE Ballast");
+      for (int i = 0; i < megabytes; i++) {
         imap.append("Ballast", "", RealisticMail.message(random, 1 << 20));
       }
       imap.ok("DELETE Ballast");
@@ -330,7 +338,7 @@ final class SplitInjector {
     return new FaultPlan(new Fault.Kill(List.of(node)), Duration.ZERO, Duration.ofSeconds(1));
   }
 
-  private static int leader(PartitionStatus partition) {
+  static int leader(PartitionStatus partition) {
     return number(partition.leader());
   }
 

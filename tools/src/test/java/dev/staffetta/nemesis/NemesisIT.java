@@ -3,6 +3,7 @@ package dev.staffetta.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.nemesis.SickNodeFaults.Kind;
+import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.SplitStep;
 import dev.staffetta.nemesis.history.Violation;
@@ -10,6 +11,7 @@ import dev.staffetta.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -45,6 +47,27 @@ class NemesisIT {
     try (Scenario scenario =
         new GroupwareScenario(directory, 2, SEED, line -> System.out.println(line))) {
       assertThat(scenario.runAndCheckStore()).isEmpty();
+    }
+  }
+
+  @Tag("release")
+  @Test
+  void nothingIsLostWhenAFaultStrikesInsideARefill() throws Exception {
+    try (Scenario scenario =
+        new DoubleFaultScenario(
+            directory, List.of(Recovery.REFILL), SEED, "", line -> System.out.println(line))) {
+      assertThat(scenario.runAndCheckStore()).isEmpty();
+    }
+    assertThat(CrashLogCheck.run(directory)).isEmpty();
+  }
+
+  @Test
+  void anyThreeConsecutiveSeedsCoverAllRecoveries() {
+    List<Recovery> all = List.of(Recovery.values());
+    for (long first = -10; first < 10; first++) {
+      assertThat(LongStream.range(first, first + 3).boxed())
+          .flatMap(seed -> Recovery.ofSeed(seed, 3, all))
+          .containsAll(all);
     }
   }
 

@@ -14,8 +14,8 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * The Java agent that holds a node's thread at a {@link SplitStep} for as long as a file exists.
- * {@link Breakpoints} is its other end.
+ * The Java agent that holds a node's thread at a {@link Step} for as long as a file exists. {@link
+ * Breakpoints} is its other end.
  */
 public final class BreakpointAgent implements ClassFileTransformer {
   private static final int POLL_MILLIS = 5;
@@ -28,8 +28,8 @@ public final class BreakpointAgent implements ClassFileTransformer {
   /** Called by the JVM before the product starts. */
   public static void premain(String argument, Instrumentation instrumentation) {
     directory = Path.of(argument);
-    // Loads the enum now: a transformer must not load classes that it is itself called for.
-    var unused = SplitStep.values();
+    // Loads the enums now: a transformer must not load classes that it is itself called for.
+    var unused = Step.all();
     instrumentation.addTransformer(new BreakpointAgent());
   }
 
@@ -62,11 +62,12 @@ public final class BreakpointAgent implements ClassFileTransformer {
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
-    if (name == null || !name.startsWith("dev/staffetta/")) {
+    if (name == null
+        || !(name.startsWith("dev/staffetta/") || name.startsWith("org/apache/ratis/server/"))) {
       return null;
     }
     byte[] changed = null;
-    for (SplitStep step : SplitStep.values()) {
+    for (Step step : Step.all()) {
       if (step.className().equals(name.replace('/', '.'))) {
         ClassReader reader = new ClassReader(changed == null ? bytes : changed);
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
@@ -79,10 +80,10 @@ public final class BreakpointAgent implements ClassFileTransformer {
 
   /** Puts a call of {@link #reach} before each call of a step's method in a class. */
   static final class Inserter extends ClassVisitor {
-    private final SplitStep step;
+    private final Step step;
     private int insertions;
 
-    Inserter(ClassVisitor next, SplitStep step) {
+    Inserter(ClassVisitor next, Step step) {
       super(Opcodes.ASM9, next);
       this.step = step;
     }

@@ -10,19 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Holds nodes that were started with {@link #javaOption} at one step of a split, until they are
+ * Holds nodes that were started with {@link #javaOption} at one {@link Step}, until they are
  * released.
  */
 public final class Breakpoints implements AutoCloseable {
   private final Path directory;
-  private final SplitStep step;
+  private final Step step;
 
   /** Process ids by node number. A restarted node has another process, and is not held. */
   private final Map<Integer, Long> pids = new TreeMap<>();
 
   /** Arms the step on these nodes. */
-  public Breakpoints(ProcessCluster cluster, SplitStep step, List<Integer> nodes)
-      throws IOException {
+  public Breakpoints(ProcessCluster cluster, Step step, List<Integer> nodes) throws IOException {
     this.directory = directory(cluster.directory());
     this.step = step;
     for (int node : nodes) {
@@ -42,7 +41,9 @@ public final class Breakpoints implements AutoCloseable {
         BreakpointAgent.class,
         BreakpointAgent.Inserter.class,
         BreakpointAgent.Inserter.Calls.class,
-        SplitStep.class);
+        Step.class,
+        SplitStep.class,
+        RecoveryStep.class);
     return "-javaagent:" + agent + "=" + directory;
   }
 
@@ -52,13 +53,17 @@ public final class Breakpoints implements AutoCloseable {
     long deadline = System.nanoTime() + limit.toNanos();
     while (System.nanoTime() < deadline) {
       for (int node : nodes) {
-        if (Files.exists(BreakpointAgent.reachedFile(directory, step.name(), pids.get(node)))) {
+        if (isReached(node)) {
           return node;
         }
       }
       Thread.sleep(5);
     }
     throw new IOException("none of nodes " + nodes + " reached " + step + " in " + limit);
+  }
+
+  public boolean isReached(int node) {
+    return Files.exists(BreakpointAgent.reachedFile(directory, step.name(), pids.get(node)));
   }
 
   /** Releases all nodes. */

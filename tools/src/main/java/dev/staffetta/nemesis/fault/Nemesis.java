@@ -139,7 +139,7 @@ public final class Nemesis {
     }
   }
 
-  private void strike(Fault fault) throws IOException, InterruptedException {
+  void strike(Fault fault) throws IOException, InterruptedException {
     if (fault instanceof Kill kill) {
       for (int node : kill.nodes()) {
         cluster.process(node).kill();
@@ -186,7 +186,7 @@ public final class Nemesis {
       strike(new SlowDisk(cut.nodes(), FOR_EVER));
       Thread.sleep(HANGS_BEFORE_POWER_CUT.toMillis());
     }
-    strike(new Stop(cut.nodes()));
+    strike(new Stop(cut.nodes().stream().filter(n -> cluster.process(n).isAlive()).toList()));
     strike(new Kill(cut.nodes()));
     Random random = new Random(cut.seed());
     for (int node : cut.nodes()) {

@@ -1,11 +1,7 @@
 package dev.staffetta.nemesis.fault;
 
-/**
- * The steps of a partition's split, each named by a class of the product and the method that it
- * calls next. {@link BreakpointAgent} loads this class into the nodes, so it may depend on nothing
- * else.
- */
-public enum SplitStep {
+/** The steps of a partition's split. */
+public enum SplitStep implements Step {
   /** Before the split entry is proposed. */
   PROPOSE("dev.staffetta.store.replica.PartitionSplitter", "writeEntry"),
   /** The entry is committed, and not applied yet. */
@@ -27,11 +23,13 @@ public enum SplitStep {
     this.method = method;
   }
 
-  String className() {
+  @Override
+  public String className() {
     return className;
   }
 
-  String method() {
+  @Override
+  public String method() {
     return method;
   }
 

@@ -102,6 +102,11 @@ public final class ClientLoad implements AutoCloseable {
                 node, roundContext.withAccounts(accounts), mail, random.nextLong())));
   }
 
+  /** Starts a client on one node that searches the accounts. */
+  public void search(NodeAddress node, Random random) {
+    writers.add(threads.submit(new SearchLoad(node, roundContext, random.nextLong())));
+  }
+
   /** Starts a JMAP client on one node, whose certificate is below {@code data}. */
   public void useJmap(NodeAddress node, Path data, Random random) {
     WebClient web = WebClient.of(node.ports().web(), data, node.name());

@@ -1,0 +1,159 @@
+package dev.staffetta.nemesis;
+
+import dev.staffetta.nemesis.RecoveryTrigger.Begun;
+import dev.staffetta.nemesis.fault.OverlappingFaults;
+import dev.staffetta.nemesis.fault.ProcessCluster;
+import dev.staffetta.nemesis.fault.Strike;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Chooses, times and prints the faults of one round of {@link DoubleFaultScenario}. */
+final class StrikeSequence {
+  /** What follows a fault that leaves data unsynced is most often what destroys such data. */
+  private static final List<Strike> AFTER_UNSYNCED =
+      List.of(Strike.POWER_CUT, Strike.POWER_CUT, Strike.POWER_CUT, Strike.RESTART);
+
+  /** Enough for the clients to have written to each partition. */
+  private static final int WRITES = 12;
+
+  /** Longer than two of Raft's request timeouts. */
+  private static final Duration HANGS_FOR = Duration.ofSeconds(7);
+
+  /** These two only limit a wait for writes, which the faults may have made impossible. */
+  private static final Duration FAILOVER = Duration.ofSeconds(4);
+
+  private static final Duration START = Duration.ofSeconds(15);
+
+  private final ScenarioContext context;
+  private final ProcessCluster cluster;
+  private final OverlappingFaults faults;
+  private final Random random;
+  private final Consumer<String> out;
+
+  StrikeSequence(
+      ScenarioContext context, OverlappingFaults faults, Random random, Consumer<String> out) {
+    this.context = context;
+    this.cluster = context.cluster();
+    this.faults = faults;
+    this.random = random;
+    this.out = out;
+  }
+
+  /** In two of three cases, lets one of these nodes fall behind until the links are healed. */
+  void maybeLag(List<Integer> nodes) throws IOException, InterruptedException {
+    if (random.nextInt(3) > 0) {
+      strike(Strike.CUT_RAFT, any(nodes));
+      awaitWrites(FAILOVER);
+    }
+  }
+
+  void strike(Strike strike, int node) throws IOException, InterruptedException {
+    strike(strike, List.of(node));
+  }
+
+  private void strike(Strike strike, List<Integer> nodes) throws IOException, InterruptedException {
+    boolean isPossible = strike != Strike.POWER_CUT || cluster.hasSmallDisks();
+    say(faults.strike(isPossible ? strike : Strike.KILL, nodes, random));
+  }
+
+  /** Strikes inside a recovery, lets it continue, and often strikes again. */
+  void strikeInside(Begun begun) throws IOException, InterruptedException {
+    Strike strike = any(List.of(Strike.values()));
+    List<Integer> victims = victims(begun);
+    try (var held = begun.held()) {
+      strike(strike, victims);
+    }
+    for (int more = 0; more < 2; more++) {
+      boolean leavesUnsynced =
+          List.of(Strike.HANG_FSYNC, Strike.SLOW_FSYNC, Strike.RESTART).contains(strike);
+      boolean goesOn = random.nextDouble() < (leavesUnsynced ? 0.8 : 0.4);
+      letItWork(strike);
+      if (!goesOn) {
+        return;
+      }
+      strike = any(leavesUnsynced ? AFTER_UNSYNCED : List.of(Strike.values()));
+      if (!leavesUnsynced) {
+        victims = victims(begun);
+      } else if (random.nextBoolean()) {
+        victims = cluster.numbers();
+      }
+      strike(strike, victims);
+    }
+    letItWork(strike);
+  }
+
+  private void letItWork(Strike strike) throws IOException, InterruptedException {
+    switch (strike) {
+      case HANG_FSYNC, SLOW_FSYNC -> Thread.sleep(HANGS_FOR.toMillis());
+      case RESTART -> {
+        Await.within(START, this::hasEveryNodeStarted);
+        awaitWrites(FAILOVER);
+      }
+      default -> awaitWrites(Duration.ofMillis(random.nextLong(FAILOVER.toMillis())));
+    }
+  }
+
+  private boolean hasEveryNodeStarted() throws InterruptedException {
+    return cluster.awaitReady(Duration.ofMillis(1)).size() <= faults.absent().size();
+  }
+
+  /**
+   * Ends all faults. One absent node returns last, most often the one that knows most, so that the
+   * other two have to do without it.
+   */
+  void end(Begun begun) throws IOException, InterruptedException {
+    List<Integer> absent = faults.absent();
+    cluster.healLinks(random.nextBoolean());
+    if (!absent.isEmpty()) {
+      int last =
+          random.nextInt(4) > 0 && absent.contains(begun.source()) ? begun.source() : any(absent);
+      faults.resume(faults.others(last));
+      say("all faults end, but node " + last + " stays away");
+      // The clients of a paused node get no reply, and would soon report a hang.
+      awaitWrites(
+          cluster.process(last).isAlive() ? FAILOVER.multipliedBy(2) : START.multipliedBy(2));
+    }
+    faults.resume(cluster.numbers());
+    say("all faults end");
+  }
+
+  int third(Begun begun) {
+    return faults.others(begun.recovering()).stream()
+        .filter(node -> node != begun.source())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private List<Integer> victims(Begun begun) {
+    return switch (random.nextInt(5)) {
+      case 0, 1 -> List.of(begun.recovering());
+      case 2 -> List.of(begun.source());
+      case 3 -> List.of(third(begun));
+      default -> cluster.numbers();
+    };
+  }
+
+  private void awaitWrites(Duration limit) throws IOException, InterruptedException {
+    long wanted = context.recorder().acknowledged() + WRITES;
+    Await.within(limit, () -> context.recorder().acknowledged() >= wanted);
+  }
+
+  /** Prints a line with the history's time. */
+  void say(String line) {
+    out.accept(
+        String.format(
+            Locale.ROOT,
+            "  %5.1f s, %4d acknowledged: %s",
+            context.recorder().now() / 1e9,
+            context.recorder().acknowledged(),
+            line));
+  }
+
+  private <T> T any(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+}
