@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -113,6 +114,9 @@ class ReplicaRenewalTest {
     for (Path manifest : files(node, name -> name.startsWith("MANIFEST"))) {
       flip(manifest, 20, 3);
     }
+    // The power cut that has damaged LevelDB has also interrupted a write to the Raft log.
+    Path log = files(node, name -> name.startsWith("log_inprogress")).get(0);
+    Files.write(log, new byte[] {100, 8, 1}, StandardOpenOption.APPEND);
     reopen(node);
     awaitEqual(node, 100);
   }

@@ -124,7 +124,7 @@ class TornLogTest {
   }
 
   @Test
-  void damageInAClosedSegmentIsReportedAndNothingIsTruncated() throws IOException {
+  void damageInAClosedSegmentIsReportedUnlessLevelDbHasAllOfIt() throws IOException {
     Path crashed = crashed();
     RaftLogSegment log = openLog(crashed);
     RaftSegmentScan scan = log.scan();
@@ -133,11 +133,17 @@ class TornLogTest {
     Path closed = log.path().resolveSibling("log_" + log.first() + "-" + (scan.next() - 1));
     Files.write(closed, file);
     Files.delete(log.path());
+    Path levelDb = group(crashed).resolve("level");
+    Path setAside = Files.move(levelDb, directory.resolve("level"));
     assertThatThrownBy(() -> TestStores.at(crashed, "partitions = 1").open().close())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("partition 0 cannot be opened: ")
         .hasMessageContaining("corrupted");
     assertThat(closed).hasBinaryContent(file);
+
+    ReplicaDirectory.delete(levelDb);
+    Files.move(setAside, levelDb);
+    assertStartsWithAll(crashed);
   }
 
   /**

@@ -96,10 +96,13 @@ public record RaftGroupDirectory(Path root, String partition) {
    */
   public boolean canVouchWithoutLevelDb() throws IOException {
     Path meta = current().resolve(META_FILE);
-    return Files.exists(meta)
-        && Files.size(meta) > 0
-        && new RaftLogFiles(current()).findDamage().isEmpty()
-        && (peers().size() == 2 || RaftLogTailRepair.lastCompleteIndex(current()).isPresent());
+    try {
+      return Files.exists(meta)
+          && Files.size(meta) > 0
+          && (new RaftLogFiles(current()).requireIntactAfter(-1) >= 0 || peers().size() == 2);
+    } catch (DamagedReplicaException e) {
+      return false;
+    }
   }
 
   /** Marks the replica as damaged, so that it is not started again. */

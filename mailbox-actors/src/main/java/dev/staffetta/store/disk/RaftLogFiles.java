@@ -3,10 +3,8 @@ package dev.staffetta.store.disk;
 import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,43 +21,88 @@ public record RaftLogFiles(Path directory) {
    * Leaves a log that is intact, durable and in agreement with LevelDB.
    *
    * @param applied the last entry that is durable in LevelDB
-   * @param isSolePeer whether no other node has a replica
+   * @param replicas how many the partition has, including this one
    * @throws DamagedReplicaException if an entry is missing that was, or may have been, acknowledged
    */
-  public void prepare(Optional<TermIndex> applied, boolean isSolePeer) throws IOException {
+  public void prepare(Optional<TermIndex> applied, int replicas) throws IOException {
     long appliedIndex = applied.map(TermIndex::getIndex).orElse(-1L);
-    if (RaftLogTailRepair.truncateTornTail(directory, appliedIndex, isSolePeer)) {
+    finishRoll();
+    dropUnusableStart(appliedIndex);
+    if (RaftLogTailRepair.truncateTornTail(directory, appliedIndex, replicas)) {
       discard("LevelDB is ahead of it");
     } else if (applied.isPresent() && conflictsWith(applied.get())) {
       discard("it conflicts with the snapshot at " + applied.get());
     }
-    finishPurge(appliedIndex);
-    Optional<String> damage = findDamage();
-    if (damage.isPresent()) {
-      throw new DamagedReplicaException(damage.get());
-    }
-    for (RaftLogSegment segment : RaftLogSegment.in(directory)) {
-      if (segment.isOpen()) {
-        DurableFile.force(segment.path(), StandardOpenOption.WRITE);
+    if (requireIntactAfter(appliedIndex) > appliedIndex) {
+      for (RaftLogSegment segment : RaftLogSegment.in(directory)) {
+        if (segment.isOpen()) {
+          segment.rewrite();
+        }
       }
     }
     DurableFile.forceDirectory(directory);
   }
 
-  /** Reads all segments, and describes the first gap or unreadable entry. */
-  Optional<String> findDamage() throws IOException {
-    OptionalLong next = OptionalLong.empty();
+  /** Truncates an interrupted write from the log of a replica whose LevelDB is damaged. */
+  public void truncateTornTail(int replicas) throws IOException {
+    finishRoll();
+    RaftLogTailRepair.truncateTornTail(directory, -1, replicas);
+  }
+
+  /**
+   * Reads the segments that reach past an index.
+   *
+   * @return the index of the last entry; -1 if there is none
+   * @throws DamagedReplicaException at a gap or an unreadable entry
+   */
+  long requireIntactAfter(long index) throws IOException {
+    long last = -1;
     for (RaftLogSegment segment : RaftLogSegment.in(directory)) {
-      if (segment.first() != next.orElse(segment.first())) {
-        return Optional.of(segment.path() + " does not follow entry " + (next.getAsLong() - 1));
+      if (last >= 0 && segment.first() != last + 1) {
+        throw new DamagedReplicaException(segment.path() + " does not follow entry " + last);
       }
-      RaftSegmentScan scan = segment.scan();
-      if (!scan.isClean()) {
-        return Optional.of(segment.path() + " is corrupted in entry " + scan.next());
+      last = segment.last().orElse(Long.MAX_VALUE);
+      if (last > index) {
+        RaftSegmentScan scan = segment.scan();
+        if (!scan.isClean()) {
+          throw new DamagedReplicaException(
+              segment.path() + " is corrupted in entry " + scan.next());
+        }
+        last = scan.next() - 1;
       }
-      next = OptionalLong.of(scan.next());
     }
-    return Optional.empty();
+    return last;
+  }
+
+  /** Ratis does not fsync the rename that closes a segment, so the next one may outlast it. */
+  private void finishRoll() throws IOException {
+    List<RaftLogSegment> segments = RaftLogSegment.in(directory);
+    for (int i = 0; i + 1 < segments.size(); i++) {
+      if (segments.get(i).isOpen()) {
+        segments.get(i).closeAt(segments.get(i + 1).first() - 1);
+      }
+    }
+  }
+
+  /**
+   * Deletes the log up to its last gap or damaged segment, if LevelDB has all of that. A follower
+   * that needs it gets a snapshot. An interrupted purge leaves such gaps.
+   */
+  private void dropUnusableStart(long appliedIndex) throws IOException {
+    List<RaftLogSegment> segments = RaftLogSegment.in(directory);
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      RaftLogSegment segment = segments.get(i);
+      long last = segment.last().orElse(Long.MAX_VALUE);
+      long beforeNext = i + 1 < segments.size() ? segments.get(i + 1).first() - 1 : last;
+      if (beforeNext <= appliedIndex && (last != beforeNext || !segment.scan().isClean())) {
+        log.warn(
+            "Deleting the Raft log up to {}, which is damaged or precedes a gap", segment.path());
+        for (RaftLogSegment applied : segments.subList(0, i + 1)) {
+          applied.delete();
+        }
+        return;
+      }
+    }
   }
 
   /** An entry of another term was never committed, and neither was any after it (Raft, 5.3). */
@@ -67,9 +110,7 @@ public record RaftLogFiles(Path directory) {
     long index = applied.getIndex();
     for (RaftLogSegment segment : RaftLogSegment.in(directory)) {
       if (segment.first() <= index && index <= segment.last().orElse(index)) {
-        RaftSegmentScan scan =
-            new RaftLogSegment(segment.path(), segment.first(), OptionalLong.of(index)).scan();
-        return scan.isClean() && scan.lastTerm().getAsLong() != applied.getTerm();
+        return segment.term().orElse(applied.getTerm()) != applied.getTerm();
       }
     }
     return false;
@@ -80,20 +121,6 @@ public record RaftLogFiles(Path directory) {
     log.warn("Discarding the Raft log in {}: {}", directory, reason);
     for (RaftLogSegment segment : Lists.reverse(RaftLogSegment.in(directory))) {
       segment.delete();
-    }
-  }
-
-  /** Deletes the applied segments before a gap. Ratis never fsyncs a deletion, and may drop one. */
-  private void finishPurge(long appliedIndex) throws IOException {
-    List<RaftLogSegment> segments = RaftLogSegment.in(directory);
-    for (int i = segments.size() - 1; i > 0; i--) {
-      long first = segments.get(i).first();
-      if (first <= appliedIndex + 1 && segments.get(i - 1).last().orElse(-1) + 1 < first) {
-        for (RaftLogSegment purged : segments.subList(0, i)) {
-          purged.delete();
-        }
-        return;
-      }
     }
   }
 }

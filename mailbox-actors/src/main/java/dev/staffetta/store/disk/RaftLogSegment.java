@@ -2,6 +2,7 @@ package dev.staffetta.store.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -59,7 +60,30 @@ public record RaftLogSegment(Path path, long first, OptionalLong last) {
   }
 
   public RaftSegmentScan scan() throws IOException {
-    return RaftSegmentScan.of(Files.readAllBytes(path), first, last);
+    return RaftSegmentScan.of(read(), first, last);
+  }
+
+  /** The term of all its entries, as each term begins a segment; empty if the first is damaged. */
+  OptionalLong term() throws IOException {
+    return RaftSegmentScan.of(read(), first, OptionalLong.of(first)).lastTerm();
+  }
+
+  /**
+   * Makes what can be read durable. An fsync alone would not: after one that has failed, Linux
+   * keeps the unwritten pages in its cache as if they were written.
+   */
+  void rewrite() throws IOException {
+    Files.write(path, read(), StandardOpenOption.WRITE);
+    DurableFile.force(path, StandardOpenOption.WRITE);
+  }
+
+  /** Renames the file to that of a closed segment with this last index. */
+  void closeAt(long lastIndex) throws IOException {
+    Files.move(
+        path,
+        path.resolveSibling("log_" + first + "-" + lastIndex),
+        StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.forceDirectory(path.getParent());
   }
 
   /**
@@ -76,15 +100,23 @@ public record RaftLogSegment(Path path, long first, OptionalLong last) {
       channel.force(true);
     }
     if (!isOpen()) {
-      // A closed segment's name contains its last index.
-      Path renamed = path.resolveSibling("log_" + first + "-" + (scan.next() - 1));
-      Files.move(path, renamed, StandardCopyOption.ATOMIC_MOVE);
-      DurableFile.forceDirectory(path.getParent());
+      closeAt(scan.next() - 1);
     }
   }
 
   public void delete() throws IOException {
     Files.delete(path);
     DurableFile.forceDirectory(path.getParent());
+  }
+
+  /** A file that can be opened but not read has a bad sector. */
+  private byte[] read() throws IOException {
+    try {
+      return Files.readAllBytes(path);
+    } catch (FileSystemException notOpened) {
+      throw notOpened;
+    } catch (IOException e) {
+      throw new DamagedReplicaException(path + " cannot be read: " + e.getMessage(), e);
+    }
   }
 }

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * no gaps. That does not apply to an entry that was on disk and has been lost. This is recognized
  * by what came later: LevelDB has applied it, or more complete entries follow it than Ratis ever
  * writes between two fsyncs. That is corruption, and it is not truncated. Nor is an entry that has
- * {@linkplain RaftSegmentScan#isRotten rotted}, unless no other replica could supply it.
+ * {@linkplain RaftSegmentScan#isRotten rotted}, unless there is no other replica, or only one,
+ * which then has every committed entry.
  */
 final class RaftLogTailRepair {
   private static final Logger log = LoggerFactory.getLogger(RaftLogTailRepair.class);
@@ -54,12 +55,12 @@ final class RaftLogTailRepair {
    * Truncates what a crash left after the last complete entry.
    *
    * @param appliedIndex the index of the last entry applied to LevelDB, or -1
-   * @param isSolePeer whether no other node has a replica; damage is then tolerated if LevelDB has
+   * @param replicas how many the partition has; with one, damage is tolerated if LevelDB has
    *     applied all that the log had
    * @return whether LevelDB is ahead of the log, in which case Ratis should start without a log
    * @throws DamagedReplicaException if an entry is missing that was, or may have been, acknowledged
    */
-  static boolean truncateTornTail(Path directory, long appliedIndex, boolean isSolePeer)
+  static boolean truncateTornTail(Path directory, long appliedIndex, int replicas)
       throws IOException {
     List<RaftLogSegment> files = RaftLogSegment.in(directory);
     Optional<RaftLogSegment> open = files.stream().filter(RaftLogSegment::isOpen).findFirst();
@@ -67,7 +68,7 @@ final class RaftLogTailRepair {
     if (open.isPresent()) {
       RaftSegmentScan scan = open.get().scan();
       if (!scan.isClean()) {
-        requireUnconfirmed(open.get(), scan, appliedIndex, isSolePeer);
+        requireUnconfirmed(open.get(), scan, appliedIndex, replicas);
         log.warn(
             "{} was being written when the node stopped: truncated after entry {}, at byte {}",
             open.get().path(),
@@ -81,14 +82,14 @@ final class RaftLogTailRepair {
   }
 
   private static void requireUnconfirmed(
-      RaftLogSegment file, RaftSegmentScan scan, long appliedIndex, boolean isSolePeer) {
+      RaftLogSegment file, RaftSegmentScan scan, long appliedIndex, int replicas) {
     long brokenIndex = scan.next();
     long lastCompleteAfterBreak = scan.lastBehind().orElse(brokenIndex);
     boolean wasSynced =
-        (scan.isRotten() && !isSolePeer)
+        (scan.isRotten() && replicas > 2)
             || appliedIndex >= brokenIndex
             || lastCompleteAfterBreak - brokenIndex >= MAX_UNSYNCED_ENTRIES;
-    boolean isInLevelDb = isSolePeer && appliedIndex >= lastCompleteAfterBreak;
+    boolean isInLevelDb = replicas == 1 && appliedIndex >= lastCompleteAfterBreak;
     if (wasSynced && !isInLevelDb) {
       throw new DamagedReplicaException(
           file.path() + " is damaged at byte " + scan.end() + ", in entry " + brokenIndex);

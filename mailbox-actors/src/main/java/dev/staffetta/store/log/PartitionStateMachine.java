@@ -237,13 +237,27 @@ public final class PartitionStateMachine extends BaseStateMachine {
     directory.recover();
     JavaPortMigration.run(directory, options);
     getLifeCycle()
-        .startAndTransition(
-            () -> {
-              open(OptionalInt.empty());
-              logKeys = LogKeys.open(directory, keyRing());
-              prepareLog(server.getId().toString());
-            },
-            IOException.class);
+        .startAndTransition(() -> openFiles(server.getId().toString()), IOException.class);
+  }
+
+  /** Also checks and repairs the Raft log, which Ratis opens after this state machine. */
+  private void openFiles(String node) throws IOException {
+    List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
+    int replicas = peers.contains(node) ? peers.size() : Integer.MAX_VALUE;
+    RaftLogFiles raftLog = new RaftLogFiles(directory.current());
+    try {
+      open(OptionalInt.empty());
+    } catch (DamagedReplicaException e) {
+      if (replicas > 1) {
+        // LevelDB is replaced without a leader only if the log is intact.
+        raftLog.truncateTornTail(replicas);
+      }
+      throw e;
+    }
+    logKeys = LogKeys.open(directory, keyRing());
+    // Opening LevelDB has fsynced what it replayed, but not the names of its new files.
+    DurableFile.forceDirectory(directory.level());
+    raftLog.prepare(durablePosition, replicas);
   }
 
   /**
@@ -281,14 +295,6 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   private ReplicaPeers peers() {
     return new ReplicaPeers(getGroupId(), transfers, listener::otherPeers);
-  }
-
-  /** Checks and repairs the Raft log, which Ratis opens after this state machine is initialized. */
-  private void prepareLog(String node) throws IOException {
-    List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
-    // Opening LevelDB has fsynced what it replayed, but not the names of its new files.
-    DurableFile.forceDirectory(directory.level());
-    new RaftLogFiles(directory.current()).prepare(durablePosition, peers.equals(List.of(node)));
   }
 
   /**

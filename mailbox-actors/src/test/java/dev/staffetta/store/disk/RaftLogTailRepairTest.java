@@ -37,7 +37,7 @@ class RaftLogTailRepairTest {
 
   /**
    * Only some entries were fsynced. A power cut leaves each later block in any of its earlier
-   * states, padded with zeros. A sole replica also tolerates a block that ends at any byte.
+   * states, padded with zeros. A group of one or two also tolerates a block that ends at any byte.
    */
   @Property(tries = 300)
   void powerCutLosesNoSyncedEntries(@ForAll long seed) throws IOException {
@@ -51,12 +51,12 @@ class RaftLogTailRepairTest {
       byte[] bytes = Files.readAllBytes(file);
       int end = ends.get(ends.size() - 1);
       int from = ends.get(forced);
-      boolean isSolePeer = random.nextBoolean();
+      int replicas = 1 + random.nextInt(3);
       for (int block = from / BLOCK; block * BLOCK < end; block++) {
         int begin = Math.max(from, block * BLOCK);
         int keeps = random.nextInt(3) == 0 ? BLOCK : random.nextInt(4) * random.nextInt(BLOCK);
         int zeroFrom = Math.min((block + 1) * BLOCK, begin + keeps);
-        if (!isSolePeer && zeroFrom < (block + 1) * BLOCK) {
+        if (replicas == 3 && zeroFrom < (block + 1) * BLOCK) {
           int torn = zeroFrom;
           zeroFrom = ends.stream().filter(at -> at <= torn).reduce(begin, Math::max);
         }
@@ -66,7 +66,7 @@ class RaftLogTailRepairTest {
       Files.write(file, Arrays.copyOf(bytes, size));
 
       OptionalLong asRecovered = RaftLogTailRepair.lastCompleteIndex(directory);
-      assertThat(RaftLogTailRepair.truncateTornTail(directory, NOTHING, isSolePeer)).isFalse();
+      assertThat(RaftLogTailRepair.truncateTornTail(directory, NOTHING, replicas)).isFalse();
       List<Long> left = read(directory);
       assertThat(left)
           .hasSizeBetween(forced, forced + unforced)
@@ -95,7 +95,7 @@ class RaftLogTailRepairTest {
       bytes[random.nextInt(afterLength, ends.get(entry + 1))] ^= (byte) (1 << random.nextInt(8));
       Files.write(file, bytes);
 
-      assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, NOTHING, false))
+      assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, NOTHING, 3))
           .isInstanceOf(DamagedReplicaException.class);
     } finally {
       ReplicaDirectory.delete(directory);
@@ -111,11 +111,32 @@ class RaftLogTailRepairTest {
     Files.delete(directory.resolve("log_50-59"));
     RaftLogFiles files = new RaftLogFiles(directory);
 
-    assertThatThrownBy(() -> files.prepare(Optional.of(TermIndex.valueOf(3, 58)), false))
+    assertThatThrownBy(() -> files.prepare(Optional.of(TermIndex.valueOf(3, 58)), 3))
         .isInstanceOf(DamagedReplicaException.class)
         .hasMessageEndingWith("log_inprogress_60 does not follow entry 49");
-    files.prepare(Optional.of(TermIndex.valueOf(3, 59)), false);
+    files.prepare(Optional.of(TermIndex.valueOf(3, 59)), 3);
     assertThat(read(directory)).startsWith(60L).hasSize(10);
+  }
+
+  @Test
+  void aSegmentWhoseRenameWasLostIsClosed(@TempDir Path directory) throws IOException {
+    write(directory.resolve("log_inprogress_40"), new Random(7), 10);
+    write(directory.resolve("log_inprogress_50"), new Random(7), 10);
+
+    new RaftLogFiles(directory).prepare(Optional.of(TermIndex.valueOf(3, 52)), 3);
+
+    assertThat(directory.resolve("log_40-49")).exists();
+    assertThat(read(directory)).hasSize(20);
+  }
+
+  /** Reading a directory fails as reading a bad sector does. */
+  @Test
+  void aSegmentThatCannotBeReadIsDamage(@TempDir Path directory) throws IOException {
+    Files.createDirectory(directory.resolve("log_0-9"));
+
+    assertThatThrownBy(() -> new RaftLogFiles(directory).prepare(Optional.empty(), 3))
+        .isInstanceOf(DamagedReplicaException.class)
+        .hasMessageContaining("log_0-9 cannot be read");
   }
 
   @Test
@@ -123,7 +144,7 @@ class RaftLogTailRepairTest {
     Path file = directory.resolve("log_inprogress_" + FIRST);
     write(file, new Random(1), 10);
     byte[] before = Files.readAllBytes(file);
-    assertThat(RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, false)).isFalse();
+    assertThat(RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, 3)).isFalse();
     assertThat(file).hasBinaryContent(before);
   }
 
@@ -136,7 +157,7 @@ class RaftLogTailRepairTest {
     byte[] bytes = Files.readAllBytes(file);
     bytes[ends.get(3) + 20] ^= 1;
     Files.write(file, bytes);
-    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, NOTHING, true))
+    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, NOTHING, 1))
         .isInstanceOf(DamagedReplicaException.class)
         .hasMessageContaining(file + " is damaged at byte " + ends.get(3));
     assertThat(file).hasBinaryContent(bytes);
@@ -151,12 +172,12 @@ class RaftLogTailRepairTest {
     byte[] bytes = Files.readAllBytes(file);
     bytes[ends.get(3) + 20] ^= 1;
     Files.write(file, bytes);
-    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, false))
+    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, 3))
         .isInstanceOf(DamagedReplicaException.class);
-    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, FIRST + 5, true))
+    assertThatThrownBy(() -> RaftLogTailRepair.truncateTornTail(directory, FIRST + 5, 1))
         .as("entries that only the log has")
         .isInstanceOf(DamagedReplicaException.class);
-    assertThat(RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, true))
+    assertThat(RaftLogTailRepair.truncateTornTail(directory, FIRST + 9, 1))
         .as("LevelDB has all of it")
         .isTrue();
   }

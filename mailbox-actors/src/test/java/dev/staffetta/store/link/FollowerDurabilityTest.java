@@ -115,6 +115,7 @@ class FollowerDurabilityTest {
   @Test
   void aReopenedLogIsFsyncedBeforeItsEntriesAreAcknowledgedAgain() throws Exception {
     Path current = follower.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    await(guard.append(nextBatch(0)));
     cluster.stop(1);
     cluster.stop(2);
     RaftLogSegment open =
