@@ -14,18 +14,26 @@ import java.util.Optional;
  * @param challenge how control of the names is proven
  * @param dnsHook the program that writes DNS records, for {@link Challenge#DNS_01}
  * @param ca a file of CA certificates for verifying the ACME server; if empty, the JDK's defaults
+ * @param keyType the type of new certificate keys
  */
 public record AcmeSettings(
     Optional<URI> directory,
     Optional<String> contact,
     Challenge challenge,
     Optional<Path> dnsHook,
-    Optional<Path> ca) {
+    Optional<Path> ca,
+    KeyType keyType) {
   /** The ACME challenge type (RFC 8555 8.3, 8.4, RFC 8737). */
   public enum Challenge {
     HTTP_01,
     TLS_ALPN_01,
     DNS_01
+  }
+
+  /** A certificate key's type: RSA with 2048 bits, or ECDSA on P-256. */
+  public enum KeyType {
+    RSA,
+    ECDSA
   }
 
   public AcmeSettings {
@@ -45,7 +53,8 @@ public record AcmeSettings(
         text(section, "contact"),
         PerDomainSections.choice(section, "challenge", Challenge.HTTP_01),
         text(section, "dns-hook").map(Path::of),
-        text(section, "ca").map(Path::of));
+        text(section, "ca").map(Path::of),
+        PerDomainSections.choice(section, "key-type", KeyType.RSA));
   }
 
   private static Optional<String> text(Config section, String key) {

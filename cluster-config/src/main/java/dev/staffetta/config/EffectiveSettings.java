@@ -35,7 +35,7 @@ public final class EffectiveSettings {
           node.(name|data-directory|host-name|log-format|zone|warm-up)
           listeners.(proxies|[a-z0-9]+.address)
           tls.(certificate|key)
-          tls.acme.(directory|contact|challenge|ca|dns-hook)
+          tls.acme.(directory|contact|challenge|ca|dns-hook|key-type)
           smtp.postmaster-domain
           incoming.(trusted-networks|dmarc|forwarders|learning.not-shared)
           incoming.lists.*.(entries|weight|answers)

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 public final class DomainCertificateStore {
 
   /**
-   * A domain has three host names, and for each at most a certificate, an order and its failures.
+   * A domain has three host names, and for each at most a certificate, an order, its failures and
+   * their reason. It may also have a next key.
    */
   private static final int MAX_ENTRIES_PER_DOMAIN = 16;
 

@@ -1,6 +1,7 @@
 package dev.staffetta.acme;
 
 import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.config.AcmeSettings.KeyType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,8 +20,10 @@ import javax.net.ssl.TrustManagerFactory;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,15 +47,27 @@ final class AcmeAccount {
    */
   private final String entryName;
 
+  /** The name of the entry with a requested {@link Change} on the first line, and its key below. */
+  private final String nextEntryName;
+
+  /** How the account gets a new key. */
+  enum Change {
+    /** The account stays (RFC 8555 7.3.5). */
+    ROLLOVER,
+    /** The account is deactivated (RFC 8555 7.3.6), and another is registered. */
+    NEW_ACCOUNT
+  }
+
   AcmeAccount(AcmeSettings settings, BlockingCertificateStore certificateStore) {
     this.directoryUrl = settings.directory().orElseThrow();
     this.settings = settings;
     this.certificateStore = certificateStore;
     this.entryName = AcmeEntryNames.account(directoryUrl);
+    this.nextEntryName = entryName + "/next";
   }
 
   Login login() throws AcmeException, IOException, InterruptedException {
-    Session session = new Session(directoryUrl, new CustomTrustProvider(settings.ca()));
+    Session session = session();
     Optional<String> stored = certificateStore.read(entryName);
     String text = stored.isPresent() ? stored.get() : storeNewKey();
     int end = text.indexOf('\n');
@@ -68,21 +83,96 @@ final class AcmeAccount {
     return login;
   }
 
+  /** The account's URL; empty until it is registered. */
+  Optional<String> url() throws IOException, InterruptedException {
+    return certificateStore
+        .read(entryName)
+        .flatMap(text -> text.lines().findFirst())
+        .filter(url -> !url.isEmpty());
+  }
+
+  /** Stores a request for {@link #finishChange}. A key that the CA may already have is kept. */
+  void requestChange(Change change) throws IOException, InterruptedException {
+    certificateStore.write(nextEntryName, change + nextKeyText());
+  }
+
+  boolean isChangeRequested() throws IOException, InterruptedException {
+    return certificateStore.read(nextEntryName).isPresent();
+  }
+
+  /**
+   * Carries out the requested change. After a crash it can be repeated: the CA then no longer
+   * accepts the old key, and the login finds or registers the account of the new one.
+   */
+  void finishChange() throws AcmeException, IOException, InterruptedException {
+    Optional<String> request = certificateStore.read(nextEntryName);
+    if (request.isEmpty()) {
+      return;
+    }
+    KeyPair next = PemCodec.keys(request.get());
+    Optional<Login> old = acceptedLogin();
+    if (old.isPresent() && !old.get().getKeyPair().getPublic().equals(next.getPublic())) {
+      if (request.get().startsWith(Change.ROLLOVER.name())) {
+        old.get().getAccount().changeKey(next);
+      } else {
+        old.get().getAccount().deactivate();
+      }
+    }
+    certificateStore.write(entryName, "\n" + PemCodec.text(next, List.of()));
+    log.info("the ACME account {} has a new key", login().getAccountLocation());
+    certificateStore.delete(nextEntryName);
+  }
+
+  /**
+   * Replaces the key if the CA no longer accepts it, and returns whether it did. The account may be
+   * deactivated, forgotten by a staging CA, or taken over by someone who stole the key.
+   */
+  boolean replaceIfRefused() throws AcmeException, IOException, InterruptedException {
+    if (acceptedLogin().isPresent()) {
+      return false;
+    }
+    log.warn("{} does not accept the ACME account's key; using a new one", directoryUrl.getHost());
+    storeNewKey();
+    return true;
+  }
+
+  /** Looks up the stored key's account (RFC 8555 7.3.1); empty unless it is valid. */
+  private Optional<Login> acceptedLogin() throws AcmeException, IOException, InterruptedException {
+    Optional<String> stored = certificateStore.read(entryName);
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+              new AccountBuilder()
+                  .onlyExisting()
+                  .useKeyPair(PemCodec.keys(stored.get()))
+                  .createLogin(session()))
+          .filter(login -> login.getAccount().getStatus() == Status.VALID);
+    } catch (AcmeServerException e) {
+      if (e.getType().toString().matches(".*:(accountDoesNotExist|unauthorized|badPublicKey)")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private Session session() {
+    return new Session(directoryUrl, new CustomTrustProvider(settings.ca()));
+  }
+
   private String storeNewKey() throws IOException, InterruptedException {
-    String text = "\n" + PemCodec.text(PemCodec.newKeys(), List.of());
+    String text = nextKeyText();
     certificateStore.write(entryName, text);
     return text;
   }
 
-  /**
-   * Forgets the account's URL after the CA reports it unknown. The next login registers again with
-   * the same key.
-   */
-  void forgetLocation() throws IOException, InterruptedException {
-    Optional<String> stored = certificateStore.read(entryName);
-    if (stored.isPresent()) {
-      certificateStore.write(entryName, stored.get().substring(stored.get().indexOf('\n')));
-    }
+  /** A line break and the key of the requested change, or else a new key. */
+  private String nextKeyText() throws IOException, InterruptedException {
+    Optional<String> request = certificateStore.read(nextEntryName);
+    KeyPair keys =
+        request.isPresent() ? PemCodec.keys(request.get()) : PemCodec.newKeys(KeyType.ECDSA);
+    return "\n" + PemCodec.text(keys, List.of());
   }
 
   /**

@@ -2,8 +2,11 @@ package dev.staffetta.acme;
 
 import dev.staffetta.certificate.CertificateStore;
 import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.dnsrecords.PublishedTlsa;
 import dev.staffetta.listen.OnDemandCertificates;
 import dev.staffetta.listen.ServerCertificateProvider;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,6 +38,7 @@ public final class AcmeCertificateManager implements AutoCloseable {
   private final CertificateStore sharedStore;
   private final BlockingCertificateStore blockingStore;
   private final ServerCertificateProvider serverCertificates;
+  private final AcmeControl control;
   private final ScheduledExecutorService pollExecutor =
       Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "certificates"));
   private final ScheduledExecutorService renewalExecutor =
@@ -54,8 +58,19 @@ public final class AcmeCertificateManager implements AutoCloseable {
    */
   private boolean wasResponsible;
 
+  /** The last command that this node has acted on. Changed only by the renewal thread. */
+  private Optional<String> handledCommand = Optional.empty();
+
+  /** The next two are as last polled. */
+  private volatile Optional<String> lastCommand = Optional.empty();
+
+  private volatile AcmeReport report = new AcmeReport(List.of());
+
   private AcmeCertificateManager(
-      CertificateStore sharedStore, ServerCertificateProvider serverCertificates) {
+      CertificateStore sharedStore,
+      ServerCertificateProvider serverCertificates,
+      AcmeControl control) {
+    this.control = control;
     this.sharedStore = sharedStore;
     this.blockingStore = BlockingCertificateStore.of(sharedStore);
     this.serverCertificates = serverCertificates;
@@ -72,6 +87,7 @@ public final class AcmeCertificateManager implements AutoCloseable {
    * takes too long.
    *
    * @param wantedNames the names of each certificate, the most important first
+   * @param tlsaRecords looks up the nodes' TLSA records
    * @param domains the hosted domains, whose certificates are stored separately once all nodes are
    *     upgraded
    * @param isResponsible whether this node is responsible for ordering
@@ -81,10 +97,16 @@ public final class AcmeCertificateManager implements AutoCloseable {
       CertificateStore sharedStore,
       ServerCertificateProvider serverCertificates,
       Supplier<CompletionStage<List<List<String>>>> wantedNames,
+      Supplier<CompletionStage<List<PublishedTlsa>>> tlsaRecords,
       HostedDomains domains,
       BooleanSupplier isResponsible) {
     serverCertificates.useOnDemand(new OnDemandCertificates(new DomainCertificateLoader(domains)));
-    AcmeCertificateManager manager = new AcmeCertificateManager(sharedStore, serverCertificates);
+    AcmeCertificateManager manager =
+        new AcmeCertificateManager(
+            sharedStore,
+            serverCertificates,
+            new AcmeControl(
+                settings, BlockingCertificateStore.of(sharedStore), domains, tlsaRecords));
     manager.poll();
     var unusedPoll =
         manager.pollExecutor.scheduleWithFixedDelay(
@@ -94,7 +116,12 @@ public final class AcmeCertificateManager implements AutoCloseable {
             TimeUnit.MILLISECONDS);
     CertificateRenewer renewer =
         new CertificateRenewer(
-            settings, manager.blockingStore, wantedNames, isResponsible, InstantSource.system());
+            settings,
+            manager.blockingStore,
+            wantedNames,
+            tlsaRecords,
+            isResponsible,
+            InstantSource.system());
     DomainCertificateRenewer domainRenewer =
         new DomainCertificateRenewer(
             settings, manager.blockingStore, domains, isResponsible, InstantSource.system());
@@ -111,26 +138,56 @@ public final class AcmeCertificateManager implements AutoCloseable {
     return manager;
   }
 
+  public AcmeControl control() {
+    return control;
+  }
+
+  /** The report as this node last read it, a few seconds ago. Does not block. */
+  public AcmeReport report() {
+    return report;
+  }
+
+  /** Registers the gauges, which all nodes export. */
+  public void registerGauges(MeterRegistry meters) {
+    Gauge.builder("staffetta.acme.earliest.expiry.timestamp", () -> report.earliestExpiry())
+        .description(
+            "Expiry time of the ACME certificate that expires first, in seconds since the Unix epoch")
+        .baseUnit("seconds")
+        .register(meters);
+    Gauge.builder("staffetta.acme.failing.orders", () -> report.failingOrders())
+        .description("ACME certificates whose last order failed")
+        .register(meters);
+  }
+
   /**
    * Runs the renewals that are due. Runs at once if this node has just become responsible, since
-   * its predecessor may have died during an order.
+   * its predecessor may have died during an order, and after an operator's command.
    */
   private void renewIfDue(
       CertificateRenewer renewer,
       Optional<DomainCertificateRenewer> domainRenewer,
       boolean isResponsible) {
+    Optional<String> command = lastCommand;
+    boolean isTakingOver = !wasResponsible;
     boolean isDue =
-        !wasResponsible
+        isTakingOver
+            || !command.equals(handledCommand)
             || System.nanoTime() - lastRenewalCheckNanos >= RENEWAL_CHECK_INTERVAL.toNanos();
     wasResponsible = isResponsible;
     if (!isResponsible || !isDue) {
       return;
     }
     try {
-      renewer.renewIfNeeded();
+      if (isTakingOver && domainRenewer.isPresent()) {
+        domainRenewer.get().scheduleReported();
+      }
+      for (AcmeReport.AcmeCertificate state : renewer.renewIfNeeded()) {
+        AcmeReport.update(blockingStore, state);
+      }
       if (domainRenewer.isPresent()) {
         domainRenewer.get().renewDue();
       }
+      handledCommand = command;
       lastRenewalCheckNanos = System.nanoTime();
     } catch (IOException e) {
       log.info("Renewal of the domains' certificates has to wait: {}", e.getMessage());
@@ -147,6 +204,8 @@ public final class AcmeCertificateManager implements AutoCloseable {
       if (currentVersion != loadedVersion) {
         serverCertificates.useClusterCertificates(
             readEntries(AcmeEntryNames.CERTIFICATE), readEntries(AcmeEntryNames.ALPN));
+        lastCommand = blockingStore.read(AcmeEntryNames.LAST_COMMAND);
+        report = AcmeReport.read(blockingStore);
         loadedVersion = currentVersion;
       }
     } catch (InterruptedException e) {

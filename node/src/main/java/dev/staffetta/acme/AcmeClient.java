@@ -2,6 +2,7 @@ package dev.staffetta.acme;
 
 import dev.staffetta.config.AcmeSettings;
 import java.io.IOException;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,7 @@ final class AcmeClient {
   AcmeClient(AcmeSettings settings, BlockingCertificateStore certificateStore) {
     this.settings = settings;
     this.account = new AcmeAccount(settings, certificateStore);
-    this.orders = new AcmeOrders(certificateStore);
+    this.orders = new AcmeOrders(certificateStore, settings.keyType());
     this.challengePublisher = new ChallengePublisher(settings, certificateStore);
   }
 
@@ -47,15 +49,25 @@ final class AcmeClient {
    */
   record IssuedCertificate(String text, AcmeOrders.PlacedOrder placed) {}
 
+  /** Thrown if the CA will not certify a key, as after a revocation for key compromise. */
+  static final class KeyRefusedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    KeyRefusedException(AcmeServerException cause) {
+      super("the CA refuses the certificate's key: " + cause.getMessage(), cause);
+    }
+  }
+
   /**
    * Obtains a certificate that covers at least these names. Call {@link #close} once it is stored;
    * if the node dies before that, the next caller gets the same certificate.
    *
    * @param replacedPem the certificate that it replaces, in PEM
+   * @param keys the key that the certificate must have; if empty, a new one
    */
-  IssuedCertificate issue(List<String> names, Optional<String> replacedPem)
+  IssuedCertificate issue(List<String> names, Optional<String> replacedPem, Optional<KeyPair> keys)
       throws AcmeException, IOException, InterruptedException {
-    AcmeOrders.PlacedOrder placed = placeOrder(names, replacedPem);
+    AcmeOrders.PlacedOrder placed = placeOrder(names, replacedPem, keys);
     Order order = placed.order();
     List<Authorization> toWithdraw = new ArrayList<>();
     try {
@@ -68,7 +80,7 @@ final class AcmeClient {
         }
       }
       if (order.waitUntilReady(TIMEOUT) == Status.READY) {
-        order.execute(placed.keys());
+        finalizeOrder(placed);
       }
       if (order.waitForCompletion(TIMEOUT) != Status.VALID) {
         throw new IOException("no certificate: " + reason(order.getError()));
@@ -85,23 +97,31 @@ final class AcmeClient {
     orders.close(issued.placed());
   }
 
-  private AcmeOrders.PlacedOrder placeOrder(List<String> names, Optional<String> replacedPem)
+  private AcmeOrders.PlacedOrder placeOrder(
+      List<String> names, Optional<String> replacedPem, Optional<KeyPair> keys)
       throws AcmeException, IOException, InterruptedException {
     try {
-      return orders.place(account.login(), names, replacedPem);
+      return orders.place(account.login(), names, replacedPem, keys);
     } catch (AcmeServerException e) {
-      if (!isUnknownAccount(e)) {
+      if (e instanceof AcmeRateLimitedException || !account.replaceIfRefused()) {
         throw e;
       }
-      account.forgetLocation();
-      return orders.place(account.login(), names, replacedPem);
+      return orders.place(account.login(), names, replacedPem, keys);
     }
   }
 
-  /** Whether the CA does not know the account (RFC 8555 6.7); staging CAs forget their accounts. */
-  static boolean isUnknownAccount(AcmeException e) {
-    return e instanceof AcmeServerException serverError
-        && serverError.getType().toString().endsWith(":accountDoesNotExist");
+  private void finalizeOrder(AcmeOrders.PlacedOrder placed)
+      throws AcmeException, IOException, InterruptedException {
+    try {
+      placed.order().execute(placed.keys());
+    } catch (AcmeServerException e) {
+      // RFC 8555 7.4: badCSR has many causes, which only its text tells apart.
+      if ((e.getType() + " " + e.getMessage()).matches("(?is)\\S*:(badPublicKey|badCSR .*key).*")) {
+        orders.close(placed);
+        throw new KeyRefusedException(e);
+      }
+      throw e;
+    }
   }
 
   private void validate(Authorization authorization)

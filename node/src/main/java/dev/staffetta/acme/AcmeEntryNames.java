@@ -21,6 +21,21 @@ final class AcmeEntryNames {
   /** The prefix of a certificate's recent failures at the CA, followed by its first name. */
   static final String REFUSED = "acme/refused/";
 
+  /** The prefix of the reason for the last failure. {@link #REFUSED} can hold only numbers. */
+  static final String ERROR = "acme/error/";
+
+  /** The prefix of the key that is to replace a certificate's key. */
+  static final String NEXT_KEY = "acme/next-key/";
+
+  /** Since when DNS has the TLSA records of the nodes' next key. */
+  static final String TLSA_PUBLISHED = "acme/tlsa-published";
+
+  /** The {@link AcmeReport}. */
+  static final String REPORT = "acme/report";
+
+  /** Changes with each command of an operator, so that the responsible node acts at once. */
+  static final String LAST_COMMAND = "acme/last-command";
+
   private AcmeEntryNames() {}
 
   /** The name of the entry with the key and URL of the cluster's account at a CA. */

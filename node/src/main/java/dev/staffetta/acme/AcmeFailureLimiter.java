@@ -1,5 +1,7 @@
 package dev.staffetta.acme;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,17 +10,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Limits retries by counting how often the CA recently refused a certificate. All nodes share the
- * count, because the CA counts failures too, and a restart or failover must not reset it.
+ * Backs off after failures, from five minutes to a day. The failures are stored, because the CA
+ * counts them too, and a restart or failover must not reset the delay.
  */
 final class AcmeFailureLimiter {
-  /** Let's Encrypt allows five failures an hour. */
-  private static final int MAX_FAILURES = 3;
-
-  private static final Duration FAILURE_WINDOW = Duration.ofHours(1);
+  /** By consecutive failures. Let's Encrypt allows five an hour, and asks for one a day at last. */
+  private static final List<Duration> DELAYS =
+      List.of(
+          Duration.ofMinutes(5),
+          Duration.ofMinutes(20),
+          Duration.ofHours(1),
+          Duration.ofHours(4),
+          Duration.ofHours(12),
+          Duration.ofDays(1));
 
   /** Let's Encrypt counts certificates per week. */
   private static final Duration MAX_WAIT = Duration.ofDays(8);
+
+  private static final int MAX_ERROR_LENGTH = 400;
 
   private final BlockingCertificateStore certificateStore;
 
@@ -27,27 +36,13 @@ final class AcmeFailureLimiter {
   }
 
   /**
-   * A stored failure history: times in epoch seconds, one per line.
+   * Consecutive failures. They are stored in epoch seconds, one per line, after the retry's time.
    *
-   * @param notBefore the earliest retry that the CA allows; 0 if it named none
+   * @param times the latest failures, oldest first
    */
-  private record FailureHistory(long notBefore, List<Long> failureTimes) {
-    static FailureHistory parse(String text) {
-      List<Long> lines = text.lines().map(Long::valueOf).toList();
-      return new FailureHistory(lines.get(0), lines.subList(1, lines.size()));
-    }
-
-    String text() {
-      StringBuilder text = new StringBuilder().append(notBefore);
-      failureTimes.forEach(time -> text.append('\n').append(time));
-      return text.toString();
-    }
-
-    /** The failures within the window, ignoring those recorded by a clock that was far ahead. */
-    List<Long> recent(Instant now) {
-      return failureTimes.stream()
-          .filter(then -> Math.abs(now.getEpochSecond() - then) < FAILURE_WINDOW.toSeconds())
-          .toList();
+  record Failures(Instant retryAt, List<Instant> times, String error) {
+    String describe() {
+      return error + "; next attempt at " + retryAt;
     }
   }
 
@@ -59,36 +54,48 @@ final class AcmeFailureLimiter {
     return now.isBefore(notBefore) && notBefore.isBefore(now.plus(MAX_WAIT));
   }
 
-  /** Whether the certificate may be ordered again now. */
-  boolean mayRetry(String name, Instant now) throws IOException, InterruptedException {
-    Optional<FailureHistory> history =
-        certificateStore.read(AcmeEntryNames.REFUSED + name).map(FailureHistory::parse);
-    return history.isEmpty()
-        || (!mustWait(now, Instant.ofEpochSecond(history.get().notBefore()))
-            && history.get().recent(now).size() < MAX_FAILURES);
+  /** An error as one short line, since the CA's text may quote anybody's web server. */
+  static String shorten(String error) {
+    return Ascii.truncate(error.replaceAll("\\p{Cc}+", " "), MAX_ERROR_LENGTH, "...");
+  }
+
+  Optional<Failures> find(String name) throws IOException, InterruptedException {
+    Optional<String> text = certificateStore.read(AcmeEntryNames.REFUSED + name);
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Instant> lines =
+        text.get().lines().map(Long::valueOf).map(Instant::ofEpochSecond).toList();
+    String error = certificateStore.read(AcmeEntryNames.ERROR + name).orElse("an order failed");
+    return Optional.of(new Failures(lines.get(0), lines.subList(1, lines.size()), error));
   }
 
   /**
-   * Records that the CA refused a certificate.
+   * Records a failure.
    *
-   * @param notBefore the earliest retry, if the CA named one
+   * @param notBefore the earliest retry, if the CA named one (RFC 8555 6.6)
    */
-  void recordFailure(String name, Instant now, Optional<Instant> notBefore)
+  Failures recordFailure(String name, Instant now, Optional<Instant> notBefore, String error)
       throws IOException, InterruptedException {
-    String entryName = AcmeEntryNames.REFUSED + name;
-    List<Long> failureTimes = new ArrayList<>();
-    certificateStore
-        .read(entryName)
-        .map(FailureHistory::parse)
-        .ifPresent(p -> failureTimes.addAll(p.recent(now)));
-    failureTimes.add(now.getEpochSecond());
-    certificateStore.write(
-        entryName,
-        new FailureHistory(notBefore.map(Instant::getEpochSecond).orElse(0L), failureTimes).text());
+    List<Instant> times = new ArrayList<>(find(name).map(Failures::times).orElse(List.of()));
+    times.add(now);
+    times = times.subList(Math.max(0, times.size() - DELAYS.size()), times.size());
+    Instant retryAt =
+        Comparators.max(
+            now.plus(DELAYS.get(times.size() - 1)),
+            Comparators.min(notBefore.orElse(now), now.plus(MAX_WAIT).minus(DELAYS.get(0))));
+    StringBuilder text = new StringBuilder().append(retryAt.getEpochSecond());
+    times.forEach(time -> text.append('\n').append(time.getEpochSecond()));
+    certificateStore.write(AcmeEntryNames.REFUSED + name, text.toString());
+    certificateStore.write(AcmeEntryNames.ERROR + name, shorten(error));
+    return new Failures(Instant.ofEpochSecond(retryAt.getEpochSecond()), times, shorten(error));
   }
 
-  /** Clears the failures once a certificate has been obtained. */
+  /** Clears the failures, if there are any. */
   void reset(String name) throws IOException, InterruptedException {
-    certificateStore.delete(AcmeEntryNames.REFUSED + name);
+    if (certificateStore.read(AcmeEntryNames.REFUSED + name).isPresent()) {
+      certificateStore.delete(AcmeEntryNames.ERROR + name);
+      certificateStore.delete(AcmeEntryNames.REFUSED + name);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.acme;
 
+import dev.staffetta.config.AcmeSettings.KeyType;
 import java.io.IOException;
 import java.net.URI;
 import java.security.KeyPair;
@@ -25,8 +26,10 @@ final class AcmeOrders {
   private static final Logger log = LoggerFactory.getLogger(AcmeOrders.class);
 
   private final BlockingCertificateStore certificateStore;
+  private final KeyType keyType;
 
-  AcmeOrders(BlockingCertificateStore certificateStore) {
+  AcmeOrders(BlockingCertificateStore certificateStore, KeyType keyType) {
+    this.keyType = keyType;
     this.certificateStore = certificateStore;
   }
 
@@ -60,12 +63,19 @@ final class AcmeOrders {
    * Resumes an open order for these names, or places a new one.
    *
    * @param replacedPem the certificate and key that it is to replace, in PEM
+   * @param wantedKeys the key that the certificate must have; if empty, a new one
    */
-  PlacedOrder place(Login login, List<String> names, Optional<String> replacedPem)
+  PlacedOrder place(
+      Login login, List<String> names, Optional<String> replacedPem, Optional<KeyPair> wantedKeys)
       throws AcmeException, IOException, InterruptedException {
     for (String entryName : certificateStore.names(AcmeEntryNames.ORDER)) {
       Optional<StoredOrder> stored = certificateStore.read(entryName).map(StoredOrder::parse);
-      if (stored.filter(candidate -> candidate.names().containsAll(names)).isPresent()) {
+      if (stored.filter(candidate -> candidate.names().containsAll(names)).isPresent()
+          && (wantedKeys.isEmpty()
+              || wantedKeys
+                  .get()
+                  .getPublic()
+                  .equals(PemCodec.keys(stored.get().keysPem()).getPublic()))) {
         Order order = login.bindOrder(URI.create(stored.get().url()).toURL());
         if (isOpen(order, stored.get().names().size() == names.size(), replacedPem)) {
           log.info("resuming the ACME order for {}", String.join(", ", stored.get().names()));
@@ -73,8 +83,7 @@ final class AcmeOrders {
         }
       }
     }
-    // Reuse the previous key, so that TLSA records stay valid.
-    KeyPair keys = replacedPem.isPresent() ? PemCodec.keys(replacedPem.get()) : PemCodec.newKeys();
+    KeyPair keys = wantedKeys.orElseGet(() -> PemCodec.newKeys(keyType));
     Order order = createOrder(login, names, replacedPem);
     String entryName = AcmeEntryNames.ORDER + names.get(0);
     certificateStore.write(
@@ -102,9 +111,6 @@ final class AcmeOrders {
     } catch (AcmeNetworkException | AcmeRateLimitedException e) {
       throw e;
     } catch (AcmeException e) {
-      if (AcmeClient.isUnknownAccount(e)) {
-        throw e;
-      }
       log.debug("the CA no longer knows an ACME order", e);
       return false;
     }

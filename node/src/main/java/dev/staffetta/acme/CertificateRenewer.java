@@ -1,13 +1,25 @@
 package dev.staffetta.acme;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import dev.staffetta.acme.AcmeFailureLimiter.Failures;
+import dev.staffetta.acme.AcmeReport.AcmeCertificate;
+import dev.staffetta.acme.BlockingCertificateStore.ClusterUnavailableException;
+import dev.staffetta.acme.CertificateKeys.NextKey;
+import dev.staffetta.acme.CertificateKeys.Stored;
 import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.dnsrecords.DomainHostNames;
+import dev.staffetta.dnsrecords.PublishedTlsa;
 import java.io.IOException;
+import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,35 +43,47 @@ import org.slf4j.LoggerFactory;
 final class CertificateRenewer {
   private static final Logger log = LoggerFactory.getLogger(CertificateRenewer.class);
 
-  /** CAs count failures, and block clients that have too many. */
-  private static final Duration FAILURE_BACKOFF = Duration.ofHours(1);
-
   private static final Duration WRONG_CLOCK_BACKOFF = Duration.ofDays(2);
 
   private final Supplier<CompletionStage<List<List<String>>>> wantedNames;
+  private final Supplier<CompletionStage<List<PublishedTlsa>>> tlsaRecords;
   private final BooleanSupplier isResponsible;
+  private final AcmeAccount account;
   private final BlockingCertificateStore certificateStore;
   private final AcmeClient acmeClient;
   private final RenewalSchedule renewalSchedule;
   private final AcmeFailureLimiter failureLimiter;
   private final InstantSource clock;
 
-  /** The earliest time at which this node retries each certificate, by its first name. */
-  private final Map<String, Instant> nextAttemptByName = new HashMap<>();
+  /**
+   * Until when each certificate, by its first name, is not renewed because the clock seems wrong.
+   */
+  private final Map<String, Instant> wrongClockUntilByName = new HashMap<>();
+
+  /**
+   * The result of checking a certificate.
+   *
+   * @param next when to check again
+   */
+  record Checked(Instant next, AcmeCertificate state) {}
 
   /**
    * Creates a renewer.
    *
    * @param wantedNames the names of each certificate, the most important first
+   * @param tlsaRecords looks up the nodes' TLSA records
    * @param isResponsible whether this node is responsible for ordering
    */
   CertificateRenewer(
       AcmeSettings settings,
       BlockingCertificateStore certificateStore,
       Supplier<CompletionStage<List<List<String>>>> wantedNames,
+      Supplier<CompletionStage<List<PublishedTlsa>>> tlsaRecords,
       BooleanSupplier isResponsible,
       InstantSource clock) {
     this.wantedNames = wantedNames;
+    this.tlsaRecords = tlsaRecords;
+    this.account = new AcmeAccount(settings, certificateStore);
     this.isResponsible = isResponsible;
     this.certificateStore = certificateStore;
     this.acmeClient = new AcmeClient(settings, certificateStore);
@@ -67,19 +92,62 @@ final class CertificateRenewer {
     this.clock = clock;
   }
 
-  /** Checks all wanted certificates, and orders those that are missing or due for renewal. */
-  void renewIfNeeded() throws InterruptedException {
+  /**
+   * Changes the account if that is requested, and orders the certificates that are missing or due.
+   * Returns the states of those that could be checked.
+   */
+  List<AcmeCertificate> renewIfNeeded() throws InterruptedException {
+    List<AcmeCertificate> states = new ArrayList<>();
     if (!isResponsible.getAsBoolean()) {
-      return;
+      return states;
     }
     try {
-      for (List<String> names : BlockingCertificateStore.await(wantedNames.get())) {
+      states.add(
+          AcmeCertificate.without(AcmeReport.ACCOUNT, changeAccount().map(Failures::describe)));
+      List<List<String>> wanted = BlockingCertificateStore.await(wantedNames.get());
+      if (!wanted.isEmpty() && wanted.get(0).isEmpty()) {
+        states.add(stateWithoutNames(Optional.empty()));
+      }
+      for (List<String> names : wanted) {
         if (!names.isEmpty() && isResponsible.getAsBoolean()) {
-          renewIfNeeded(names);
+          states.add(checkOrReportDamage(names));
         }
       }
     } catch (IOException e) {
-      log.debug("cannot determine which certificates are needed now", e);
+      // Partition leaders change; the next check resumes where this one stopped.
+      log.info("the check of the certificates has to wait: {}", e.getMessage());
+    }
+    return states;
+  }
+
+  private AcmeCertificate checkOrReportDamage(List<String> names)
+      throws IOException, InterruptedException {
+    try {
+      return renewIfNeeded(names).state();
+    } catch (ClusterUnavailableException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      log.warn("cannot check the certificate for {}", names.get(0), e);
+      return AcmeCertificate.without(
+          DomainHostNames.domainOf(names.get(0)).orElse(AcmeReport.NODES),
+          Optional.of(AcmeFailureLimiter.shorten(e.toString())));
+    }
+  }
+
+  private Optional<Failures> changeAccount() throws IOException, InterruptedException {
+    Instant now = clock.instant();
+    Optional<Failures> failures = failureLimiter.find(AcmeReport.ACCOUNT);
+    if (failures.isPresent() && AcmeFailureLimiter.mustWait(now, failures.get().retryAt())) {
+      return failures;
+    }
+    try {
+      account.finishChange();
+      failureLimiter.reset(AcmeReport.ACCOUNT);
+      return Optional.empty();
+    } catch (ClusterUnavailableException e) {
+      throw e;
+    } catch (IOException | AcmeException | RuntimeException e) {
+      return Optional.of(recordFailure(List.of(AcmeReport.ACCOUNT), now, e));
     }
   }
 
@@ -88,99 +156,156 @@ final class CertificateRenewer {
     return renewalSchedule.due(certificate, clock.instant());
   }
 
-  /**
-   * Orders a certificate for these names unless there is a valid one that is not yet due; returns
-   * when to check again.
-   */
-  Instant renewIfNeeded(List<String> names) throws InterruptedException {
-    String firstName = names.get(0);
-    Instant now = clock.instant();
-    if (AcmeFailureLimiter.mustWait(now, nextAttemptByName.getOrDefault(firstName, Instant.MIN))) {
-      return nextAttemptByName.get(firstName);
-    }
-    try {
-      Optional<String> stored = certificateStore.read(AcmeEntryNames.CERTIFICATE + firstName);
-      Optional<String> current =
-          stored.isPresent() && isUsable(stored.get(), names, now)
-              ? stored
-              : longestLived(names).or(() -> stored);
-      if (current.isPresent() && isUsable(current.get(), names, now)) {
-        return renewalTime(PemCodec.chain(current.get()).get(0));
-      }
-      if (!failureLimiter.mayRetry(firstName, now)) {
-        return now.plus(FAILURE_BACKOFF);
-      }
-      log.info("requesting a certificate for {}", String.join(", ", names));
-      AcmeClient.IssuedCertificate issued = acmeClient.issue(names, current);
-      certificateStore.write(AcmeEntryNames.CERTIFICATE + firstName, issued.text());
-      acmeClient.close(issued);
-      failureLimiter.reset(firstName);
-      log.info("obtained a certificate for {}", String.join(", ", names));
-      Instant renewal = RenewalSchedule.twoThirds(PemCodec.chain(issued.text()).get(0));
-      if (renewal.isAfter(now)) {
-        return renewal;
-      }
-      // Ordering again at once would use up the CA's limit of duplicate certificates.
-      log.warn("the new certificate for {} is due for renewal already; check the clock", firstName);
-      nextAttemptByName.put(firstName, now.plus(WRONG_CLOCK_BACKOFF));
-      return nextAttemptByName.get(firstName);
-    } catch (BlockingCertificateStore.ClusterUnavailableException e) {
-      // Partition leaders change; the next check resumes where this one stopped.
-      log.info("the certificate for {} has to wait: {}", firstName, e.getMessage());
-      return now;
-    } catch (IOException | AcmeException | RuntimeException e) {
-      recordFailure(names, now, e);
-      return nextAttemptByName.get(firstName);
-    }
+  /** The state of a domain's or the nodes' certificate while none of its names leads here. */
+  AcmeCertificate stateWithoutNames(Optional<String> domain)
+      throws IOException, InterruptedException {
+    CertificateKeys keys = new CertificateKeys(certificateStore, domain);
+    List<Stored> stored = keys.certificates();
+    boolean isDue =
+        !stored.isEmpty()
+            && (keys.next().isPresent()
+                || !clock.instant().isBefore(renewalTime(stored.get(0).leaf())));
+    return state(
+        keys,
+        Optional.of("none of its host names resolves to this cluster").filter(any -> isDue),
+        Optional.empty());
   }
 
-  private void recordFailure(List<String> names, Instant now, Exception failure)
-      throws InterruptedException {
+  /**
+   * Orders a certificate for these names, unless there is one that is not yet due and whose key is
+   * not to be replaced now.
+   */
+  Checked renewIfNeeded(List<String> names) throws IOException, InterruptedException {
+    String firstName = names.get(0);
+    Instant now = clock.instant();
+    CertificateKeys keys =
+        new CertificateKeys(certificateStore, DomainHostNames.domainOf(firstName));
+    keys.finishReplacement();
+    List<Stored> stored = keys.certificates();
+    Optional<NextKey> next = keys.next();
+    Optional<Instant> usableFrom = next.map(any -> Instant.EPOCH);
+    Optional<String> waitsFor = Optional.empty();
+    if (next.isPresent() && !next.get().isForced() && keys.domain().isEmpty()) {
+      PublicKey key = next.get().keys().getPublic();
+      DaneRollover dane =
+          DaneRollover.of(
+              BlockingCertificateStore.await(tlsaRecords.get()), keys.currentKeys(), key);
+      usableFrom = dane.usableFrom(certificateStore, key, now);
+      waitsFor =
+          Optional.of(
+              usableFrom.map(time -> "the new key is used from " + time).orElseGet(dane::obstacle));
+    }
+    Optional<Instant> replacingSince = usableFrom.filter(time -> !time.isAfter(now));
+    Optional<Stored> covering = covering(stored, names);
+    if (replacingSince.isPresent()) {
+      waitsFor = Optional.empty();
+    } else if (covering.isPresent()) {
+      Instant due = renewalTime(covering.get().leaf());
+      Instant paused = wrongClockUntilByName.getOrDefault(firstName, Instant.MIN);
+      if (now.isBefore(due) || AcmeFailureLimiter.mustWait(now, paused)) {
+        failureLimiter.reset(firstName);
+        return new Checked(Comparators.max(due, paused), state(keys, Optional.empty(), waitsFor));
+      }
+    }
+    // Failures from before the new key became usable are no reason to delay it.
+    Optional<Failures> failures =
+        failureLimiter
+            .find(firstName)
+            .filter(found -> AcmeFailureLimiter.mustWait(now, found.retryAt()))
+            .filter(
+                found ->
+                    !Iterables.getLast(found.times()).isBefore(replacingSince.orElse(Instant.MIN)));
+    if (failures.isEmpty()) {
+      Optional<Stored> current = covering.or(() -> stored.stream().findFirst());
+      try {
+        Instant renewal = order(names, current, replacingSince.flatMap(any -> next));
+        keys.finishReplacement();
+        return new Checked(renewal, state(keys, Optional.empty(), waitsFor));
+      } catch (ClusterUnavailableException e) {
+        throw e;
+      } catch (IOException | AcmeException | RuntimeException e) {
+        if (e instanceof AcmeClient.KeyRefusedException
+            && current.isPresent()
+            && keys.next().isEmpty()) {
+          // Of the same type, so that TLSA records that name the CA stay valid.
+          keys.setNext(
+              new NextKey(
+                  PemCodec.newKeys(PemCodec.typeOf(current.get().leaf().getPublicKey())), false));
+        }
+        failures = Optional.of(recordFailure(names, now, e));
+      }
+    }
+    return new Checked(
+        failures.get().retryAt(), state(keys, failures.map(Failures::describe), waitsFor));
+  }
+
+  /** Obtains and stores a certificate, and returns when to renew it. */
+  private Instant order(List<String> names, Optional<Stored> current, Optional<NextKey> next)
+      throws AcmeException, IOException, InterruptedException {
+    String firstName = names.get(0);
+    Instant now = clock.instant();
+    Optional<KeyPair> keys = next.map(NextKey::keys);
+    if (keys.isEmpty() && current.isPresent()) {
+      // The key stays, so that TLSA records stay valid.
+      keys = Optional.of(PemCodec.keys(current.get().text()));
+    }
+    log.info("requesting a certificate for {}", String.join(", ", names));
+    AcmeClient.IssuedCertificate issued = acmeClient.issue(names, current.map(Stored::text), keys);
+    if (!isResponsible.getAsBoolean()) {
+      // The successor resumes the order, unless it has replaced the key meanwhile.
+      throw new ClusterUnavailableException(
+          new IOException("this node no longer orders certificates"));
+    }
+    certificateStore.write(AcmeEntryNames.CERTIFICATE + firstName, issued.text());
+    acmeClient.close(issued);
+    failureLimiter.reset(firstName);
+    log.info("obtained a certificate for {}", String.join(", ", names));
+    Instant renewal = RenewalSchedule.twoThirds(PemCodec.chain(issued.text()).get(0));
+    if (renewal.isAfter(now)) {
+      return renewal;
+    }
+    // Ordering again at once would use up the CA's limit of duplicate certificates.
+    log.warn("the new certificate for {} is due for renewal already; check the clock", firstName);
+    wrongClockUntilByName.put(firstName, now.plus(WRONG_CLOCK_BACKOFF));
+    return wrongClockUntilByName.get(firstName);
+  }
+
+  private Failures recordFailure(List<String> names, Instant now, Exception failure)
+      throws IOException, InterruptedException {
     Optional<Instant> retryAfter =
         failure instanceof AcmeRateLimitedException limited
             ? limited.getRetryAfter()
             : Optional.empty();
-    Instant nextAttempt = now.plus(FAILURE_BACKOFF);
-    boolean isLater = retryAfter.filter(nextAttempt::isBefore).isPresent();
-    nextAttemptByName.put(names.get(0), isLater ? retryAfter.orElseThrow() : nextAttempt);
-    log.warn(
-        "no certificate for {}: {}; it is tried again {}",
-        String.join(", ", names),
-        failure.getMessage(),
-        isLater ? "after " + retryAfter.orElseThrow() : "in an hour");
-    try {
-      failureLimiter.recordFailure(names.get(0), now, retryAfter);
-    } catch (IOException e) {
-      log.debug("cannot notify the other nodes of the certificate", e);
-    }
+    // Without its cause, a network error does not say what went wrong.
+    String error =
+        failure instanceof AcmeNetworkException || failure.getMessage() == null
+            ? Throwables.getRootCause(failure).toString()
+            : failure.getMessage();
+    log.warn("ACME request for {} failed: {}", String.join(", ", names), error);
+    return failureLimiter.recordFailure(names.get(0), now, retryAfter, error);
   }
 
-  /**
-   * The stored certificate that covers these names and expires last; it may cover other names too.
-   */
-  private Optional<String> longestLived(List<String> names)
+  private static AcmeCertificate state(
+      CertificateKeys keys, Optional<String> error, Optional<String> nextKey)
       throws IOException, InterruptedException {
-    Optional<String> last = Optional.empty();
-    Instant end = Instant.MIN;
-    for (String entryName : certificateStore.names(AcmeEntryNames.CERTIFICATE)) {
-      Optional<String> text = certificateStore.read(entryName);
-      if (text.isPresent()) {
-        X509Certificate certificate = PemCodec.chain(text.get()).get(0);
-        Instant expiry = certificate.getNotAfter().toInstant();
-        if (namesOf(certificate).containsAll(names) && expiry.isAfter(end)) {
-          last = text;
-          end = expiry;
-        }
+    return new AcmeCertificate(
+        keys.domain().orElse(AcmeReport.NODES),
+        keys.certificates().stream()
+            .findFirst()
+            .map(one -> one.leaf().getNotAfter().toInstant().toString()),
+        error,
+        nextKey);
+  }
+
+  /** The first certificate that covers these names; it may cover other names too. */
+  private static Optional<Stored> covering(List<Stored> stored, List<String> names)
+      throws IOException {
+    for (Stored certificate : stored) {
+      if (namesOf(certificate.leaf()).containsAll(names)) {
+        return Optional.of(certificate);
       }
     }
-    return last;
-  }
-
-  private boolean isUsable(String text, Collection<String> names, Instant now)
-      throws IOException, InterruptedException {
-    X509Certificate certificate = PemCodec.chain(text).get(0);
-    return namesOf(certificate).containsAll(names)
-        && now.isBefore(renewalSchedule.due(certificate, now));
+    return Optional.empty();
   }
 
   private static Set<String> namesOf(X509Certificate certificate) throws IOException {

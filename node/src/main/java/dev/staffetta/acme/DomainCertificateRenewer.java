@@ -3,6 +3,7 @@ package dev.staffetta.acme;
 import static dev.staffetta.acme.BlockingCertificateStore.await;
 
 import com.google.common.collect.Comparators;
+import dev.staffetta.acme.AcmeReport.AcmeCertificate;
 import dev.staffetta.certificate.CertificateCheck;
 import dev.staffetta.certificate.CertificateCheck.Queue;
 import dev.staffetta.config.AcmeSettings;
@@ -76,6 +77,16 @@ final class DomainCertificateRenewer {
     this.clock = clock;
   }
 
+  /** Checks the reported domains soon; a node that keeps no report may have changed them. */
+  void scheduleReported() throws IOException, InterruptedException {
+    for (AcmeCertificate reported : AcmeReport.read(sharedStore).certificates()) {
+      if (reported.belongsToDomain()) {
+        await(
+            domains.certificates().schedule(CertificateCheck.now(Queue.RENEWAL, reported.owner())));
+      }
+    }
+  }
+
   /** Does one round of the checks that are due, taking from the queues in turn. */
   void renewDue() throws IOException, InterruptedException {
     moveSharedEntries();
@@ -122,6 +133,9 @@ final class DomainCertificateRenewer {
       throw e;
     } catch (IOException | RuntimeException e) {
       log.warn("Cannot check the certificate of {}; retrying in an hour", check.domain(), e);
+      report(
+          AcmeCertificate.without(
+              check.domain(), Optional.of(AcmeFailureLimiter.shorten(e.toString()))));
       return renewal(check.domain(), clock.instant().plus(RETRY_DELAY));
     }
   }
@@ -133,6 +147,7 @@ final class DomainCertificateRenewer {
     DomainEntries entries = entriesOf(domain);
     if (!await(domains.listing().hasDomain(domain))) {
       deleteAll(entries);
+      report(AcmeCertificate.without(domain, Optional.empty()));
       return Optional.empty();
     }
     CertificateRenewer renewer =
@@ -140,22 +155,29 @@ final class DomainCertificateRenewer {
             settings,
             entries,
             () -> CompletableFuture.completedStage(List.of()),
+            () -> CompletableFuture.completedStage(List.of()),
             isResponsible,
             clock);
     Optional<X509Certificate> current = newestValid(entries);
     Instant due = current.isPresent() ? renewer.renewalTime(current.get()) : Instant.MIN;
     Instant now = clock.instant();
-    if (check.queue() == Queue.RENEWAL && now.isBefore(due)) {
+    if (check.queue() == Queue.RENEWAL && now.isBefore(due) && !hasUnfinishedWork(entries)) {
+      Optional<String> expires = current.map(one -> one.getNotAfter().toInstant().toString());
+      report(new AcmeCertificate(domain, expires, Optional.empty(), Optional.empty()));
       return renewal(domain, due);
     }
     List<String> names = await(domains.servedNames().apply(domain));
     if (!names.isEmpty()) {
-      return renewal(domain, renewer.renewIfNeeded(names));
+      CertificateRenewer.Checked checked = renewer.renewIfNeeded(names);
+      report(checked.state());
+      return renewal(domain, checked.next());
     }
     if (current.isPresent()) {
       // DNS may be failing only for now.
+      report(renewer.stateWithoutNames(Optional.of(domain)));
       return renewal(domain, Comparators.max(due, now.plus(RETRY_DELAY)));
     }
+    report(AcmeCertificate.without(domain, Optional.empty()));
     return check.queue() == Queue.DISCOVERY && check.attempts() < DISCOVERY_DELAYS.size()
         ? Optional.of(
             new CertificateCheck(
@@ -164,6 +186,19 @@ final class DomainCertificateRenewer {
                 domain,
                 check.attempts() + 1))
         : Optional.empty();
+  }
+
+  private static boolean hasUnfinishedWork(DomainEntries entries)
+      throws IOException, InterruptedException {
+    return entries.names("").stream()
+        .anyMatch(
+            name ->
+                name.startsWith(AcmeEntryNames.NEXT_KEY)
+                    || name.startsWith(AcmeEntryNames.REFUSED));
+  }
+
+  private void report(AcmeCertificate state) throws IOException, InterruptedException {
+    AcmeReport.update(sharedStore, state);
   }
 
   private Optional<CertificateCheck> renewal(String domain, Instant due) {

@@ -12,7 +12,12 @@ import java.util.Optional;
 record DomainEntries(String domain, DomainCertificateStore own, BlockingCertificateStore shared)
     implements BlockingCertificateStore {
   private static final List<String> OWN_PREFIXES =
-      List.of(AcmeEntryNames.CERTIFICATE, AcmeEntryNames.ORDER, AcmeEntryNames.REFUSED);
+      List.of(
+          AcmeEntryNames.CERTIFICATE,
+          AcmeEntryNames.ORDER,
+          AcmeEntryNames.REFUSED,
+          AcmeEntryNames.ERROR,
+          AcmeEntryNames.NEXT_KEY);
 
   /** The domain that an entry belongs to, by its name; empty if it belongs to the cluster. */
   static Optional<String> ownerOf(String name) {

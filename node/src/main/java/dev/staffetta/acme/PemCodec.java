@@ -1,5 +1,6 @@
 package dev.staffetta.acme;
 
+import dev.staffetta.config.AcmeSettings.KeyType;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -11,6 +12,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,15 +32,21 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 final class PemCodec {
   private PemCodec() {}
 
-  /** Generates an EC P-256 key pair, which all clients support. */
-  static KeyPair newKeys() {
+  static KeyPair newKeys(KeyType type) {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(type == KeyType.RSA ? "RSA" : "EC");
+      generator.initialize(
+          type == KeyType.RSA
+              ? new RSAKeyGenParameterSpec(2048, RSAKeyGenParameterSpec.F4)
+              : new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  static KeyType typeOf(PublicKey key) {
+    return key.getAlgorithm().equals("RSA") ? KeyType.RSA : KeyType.ECDSA;
   }
 
   static String text(KeyPair keys, List<X509Certificate> chain) throws IOException {

@@ -1,14 +1,17 @@
 package dev.staffetta.dnsrecords;
 
+import com.google.common.base.Ascii;
 import com.google.common.net.InetAddresses;
 import dev.staffetta.async.Stages;
 import dev.staffetta.placement.ClusterNodeService;
 import dev.staffetta.placement.MailHost;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DnsResolver;
 import dev.staffetta.relay.route.UncachedDnsResolver;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +87,27 @@ public final class CertificateNameFinder {
             known ->
                 servedNames(
                     DomainHostNames.of(domain), addresses(known.awake()), dns.newSession()));
+  }
+
+  /** Looks up the TLSA records of all nodes, including those that are down. */
+  public CompletionStage<List<PublishedTlsa>> findTlsa() {
+    return hosts
+        .current()
+        .thenCompose(known -> Stages.all(known.hosts().stream().map(this::findTlsa).toList()));
+  }
+
+  private CompletionStage<PublishedTlsa> findTlsa(MailHost host) {
+    String name = "_25._tcp." + host.name();
+    return dns.newSession()
+        .records(name, "TLSA")
+        .thenApply(
+            answer ->
+                new PublishedTlsa(
+                    name,
+                    host.keyDigest(),
+                    answer instanceof DnsResolver.Answer.Failed
+                        ? Optional.empty()
+                        : Optional.of(answer.orNone().stream().map(Ascii::toLowerCase).toList())));
   }
 
   private static Set<InetAddress> addresses(List<MailHost> nodes) {

@@ -1,5 +1,8 @@
 package dev.staffetta.features;
 
+import dev.staffetta.admin.cluster.AcmeRoutes;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.feature.FeatureModule;
 import dev.staffetta.certificate.CertificateTables;
 import dev.staffetta.store.jobs.Job;
@@ -21,5 +24,10 @@ public final class CertificateModule implements FeatureModule {
   @Override
   public List<Job> jobs() {
     return List.of(Job.CERTIFICATES);
+  }
+
+  @Override
+  public List<Routes> routes(AdminServices services) {
+    return List.of(new AcmeRoutes(services));
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.AdminServer;
+import dev.staffetta.admin.cluster.AcmeRoutes;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.ListenersSettings;
@@ -87,6 +88,10 @@ record NodeFrontend(
             node.certificates(),
             node.areSecretsSettled(),
             node.meters());
+    AcmeRoutes.bind(
+        services,
+        publicServices.acme(),
+        system.dispatchers().lookup(DispatcherSelector.blocking()));
     services.bind(
         SendingAddressMonitor.class,
         SendingAddressMonitor.start(system, settings, mail, backend.store(), node.meters()));

@@ -39,13 +39,15 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * @param domains the domains' DNS records and MTA-STS policy
  * @param newNodes invites and admits new machines
  * @param certificates holds the responses to ACME challenges
+ * @param acme empty if ACME is off
  */
 public record PublicServices(
     DomainDnsAdvisor domains,
     DomainSettingsStore domainSettings,
     DnsStatusStore dnsStatuses,
     InvitationService newNodes,
-    CertificateStore certificates) {
+    CertificateStore certificates,
+    Optional<AcmeCertificateManager> acme) {
   /**
    * Starts the services, and publishes this node's public name and addresses to the other nodes.
    *
@@ -86,6 +88,7 @@ public record PublicServices(
             Clock.systemUTC(),
             meters)
         .start(JobTimer.of(system));
+    Optional<AcmeCertificateManager> acme = Optional.empty();
     if (settings.acme().directory().isPresent()) {
       CertificateNameFinder names =
           new CertificateNameFinder(clientHost, mail.directory(), nodes, registry, dns);
@@ -96,6 +99,7 @@ public record PublicServices(
               mail.certificateStore(),
               certificates,
               () -> names.findShared(!upgrade.isOpen(Feature.DOMAIN_CERTIFICATES)),
+              names::findTlsa,
               new HostedDomains(
                   mail.directory().listing(),
                   new DomainCertificateStore(store),
@@ -103,6 +107,8 @@ public record PublicServices(
                   () -> upgrade.isOpenAndUp(Feature.DOMAIN_CERTIFICATES)),
               () -> store.leads(0) && !store.isPaused(Job.CERTIFICATES));
       system.getWhenTerminated().thenRun(certificateManager::close);
+      certificateManager.registerGauges(meters);
+      acme = Optional.of(certificateManager);
     }
     return new PublicServices(
         dnsChecker,
@@ -114,7 +120,8 @@ public record PublicServices(
             new ClusterNodeNames(nodes, mail.certificateStore()),
             areSecretsSettled,
             system.dispatchers().lookup(DispatcherSelector.blocking())),
-        mail.certificateStore());
+        mail.certificateStore(),
+        acme);
   }
 
   /** Creates the services for a drill, without any work in the background. */
@@ -132,7 +139,8 @@ public record PublicServices(
         mail.domainSettings(),
         dnsStatuses,
         newNodes,
-        mail.certificateStore());
+        mail.certificateStore(),
+        Optional.empty());
   }
 
   /** The response to an ACME challenge token; empty if there is no such challenge. */

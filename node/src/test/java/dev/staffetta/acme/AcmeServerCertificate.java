@@ -1,5 +1,6 @@
 package dev.staffetta.acme;
 
+import dev.staffetta.config.AcmeSettings.KeyType;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ final class AcmeServerCertificate {
   /** Writes {@code server.crt} and {@code server.key}, and returns their directory. */
   static Path write(Path directory, String address)
       throws IOException, GeneralSecurityException, OperatorCreationException {
-    KeyPair keys = PemCodec.newKeys();
+    KeyPair keys = PemCodec.newKeys(KeyType.ECDSA);
     X500Name name = new X500Name("CN=authority");
     Instant now = Instant.now();
     JcaX509v3CertificateBuilder builder =

@@ -1,10 +1,18 @@
 package dev.staffetta.acme;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
+import dev.staffetta.acme.AcmeControl.KeyAction;
+import dev.staffetta.acme.AcmeReport.AcmeCertificate;
 import dev.staffetta.config.AcmeSettings;
+import dev.staffetta.dnsrecords.PublishedTlsa;
 import dev.staffetta.relay.route.ZoneServer;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -22,11 +31,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.shredzone.acme4j.Account;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.exception.AcmeServerException;
 
 /** Certificate renewal while nodes crash and time passes. */
 @Tag("release")
@@ -44,6 +61,8 @@ class CertificateRenewerTest {
 
   /** How far the test has advanced the clock. */
   private volatile Duration clockOffset = Duration.ZERO;
+
+  private volatile List<PublishedTlsa> tlsa = List.of();
 
   private Pebble pebble;
 
@@ -121,36 +140,46 @@ class CertificateRenewerTest {
       RecordingAcmeProxy authority, Map<String, String> all, Kept kept, InstantSource clock)
       throws Exception {
     return new CertificateRenewer(
-        new AcmeSettings(
-            Optional.of(authority.directory()),
-            Optional.empty(),
-            AcmeSettings.Challenge.HTTP_01,
-            Optional.empty(),
-            Optional.of(authority.ca(directory))),
-        new BlockingCertificateStore() {
-          @Override
-          public Optional<String> read(String name) {
-            return Optional.ofNullable(all.get(name));
-          }
-
-          @Override
-          public List<String> names(String beginning) {
-            return all.keySet().stream().filter(name -> name.startsWith(beginning)).toList();
-          }
-
-          @Override
-          public void write(String name, String text) throws ClusterUnavailableException {
-            kept.change(() -> all.put(name, text));
-          }
-
-          @Override
-          public void delete(String name) throws ClusterUnavailableException {
-            kept.change(() -> all.remove(name));
-          }
-        },
+        settings(authority),
+        store(all, kept),
         () -> CompletableFuture.completedStage(List.of(names)),
+        () -> CompletableFuture.completedStage(tlsa),
         () -> true,
         clock);
+  }
+
+  private AcmeSettings settings(RecordingAcmeProxy authority) throws Exception {
+    return new AcmeSettings(
+        Optional.of(authority.directory()),
+        Optional.empty(),
+        AcmeSettings.Challenge.HTTP_01,
+        Optional.empty(),
+        Optional.of(authority.ca(directory)),
+        AcmeSettings.KeyType.ECDSA);
+  }
+
+  private static BlockingCertificateStore store(Map<String, String> all, Kept kept) {
+    return new BlockingCertificateStore() {
+      @Override
+      public Optional<String> read(String name) {
+        return Optional.ofNullable(all.get(name));
+      }
+
+      @Override
+      public List<String> names(String beginning) {
+        return all.keySet().stream().filter(name -> name.startsWith(beginning)).toList();
+      }
+
+      @Override
+      public void write(String name, String text) throws ClusterUnavailableException {
+        kept.change(() -> all.put(name, text));
+      }
+
+      @Override
+      public void delete(String name) throws ClusterUnavailableException {
+        kept.change(() -> all.remove(name));
+      }
+    };
   }
 
   private static X509Certificate certificate(Map<String, String> all) throws Exception {
@@ -300,7 +329,7 @@ class CertificateRenewerTest {
       for (int other = 0; other < 5; other++) {
         keeper(authority, all, Runnable::run).renewIfNeeded();
       }
-      assertThat(authority.count("/authZ/", 503)).isEqualTo(3);
+      assertThat(authority.count("/authZ/", 503)).isOne();
 
       authority.breakDown("none");
       clockOffset = Duration.ofMinutes(62);
@@ -330,5 +359,264 @@ class CertificateRenewerTest {
       renewer.renewIfNeeded();
       assertThat(certificate(all)).isNotNull();
     }
+  }
+
+  @Test
+  void retriesBackOffToOnceADayAcrossRestartsUntilAnOperatorRetries() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      authority.breakDown("/order-plz");
+      List<Integer> hours = new ArrayList<>();
+      Instant start = Instant.now();
+      for (int hour = 0; hour < 80; hour++) {
+        Instant now = start.plus(Duration.ofHours(hour));
+        assertThat(keeper(authority, all, Runnable::run, () -> now).renewIfNeeded())
+            .anyMatch(state -> state.error().isPresent());
+        if (authority.count("/order-plz", 503) > hours.size()) {
+          hours.add(hour);
+        }
+      }
+      assertThat(hours).containsExactly(0, 1, 2, 3, 7, 19, 43, 67);
+      assertThat(all.get(AcmeEntryNames.REFUSED + NAME))
+          .as("as 0.4.0 parses it")
+          .matches("\\d+(\n\\d+)+");
+
+      authority.breakDown("none");
+      control(authority, all).retry(Optional.empty());
+      keeper(authority, all, Runnable::run, () -> start.plus(Duration.ofHours(80))).renewIfNeeded();
+      assertThat(certificate(all)).isNotNull();
+    }
+  }
+
+  @Test
+  void aRateLimitIsWaitedOut() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      authority.rateLimit(Duration.ofDays(3));
+      for (int hours : List.of(0, 71, 73)) {
+        clockOffset = Duration.ofHours(hours);
+        keeper(authority, all, Runnable::run).renewIfNeeded();
+        assertThat(authority.count("/order-plz", 429)).isEqualTo(hours < 72 ? 1 : 2);
+      }
+    }
+  }
+
+  @Test
+  void aNewNodeWhoseNameSortsFirstCausesNoNewKey() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      names = List.of("a.example.com", NAME);
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      assertThat(PemCodec.keys(all.get(AcmeEntryNames.CERTIFICATE + "a.example.com")).getPublic())
+          .isEqualTo(certificate(all).getPublicKey());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anAccountThatIsDeactivatedOrTakenOverIsReplacedWithoutAnOperator(boolean isDeactivated)
+      throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      X509Certificate first = certificate(all);
+      Account account = login(authority, all).getAccount();
+      if (isDeactivated) {
+        account.deactivate();
+      } else {
+        account.changeKey(PemCodec.newKeys(AcmeSettings.KeyType.ECDSA));
+      }
+      clockOffset = RENEWED;
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      assertThat(certificate(all)).isNotEqualTo(first);
+      assertThat(certificate(all).getPublicKey()).isEqualTo(first.getPublicKey());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anAccountGetsItsNewKeyAfterACrashAtAnyStep(boolean isNewAccount) throws Exception {
+    crashAtEachStep(
+        (authority, all, crashAndResume) -> {
+          Login old = login(authority, all);
+          control(authority, all).replaceAccountKey(isNewAccount);
+          crashAndResume.call();
+          Login next = login(authority, all);
+          next.getAccount().fetch();
+          assertThat(
+                  next.getAccountLocation().toString().equals(old.getAccountLocation().toString()))
+              .isEqualTo(!isNewAccount);
+          assertThatThrownBy(() -> old.newOrder().domain(NAME).create())
+              .isInstanceOf(AcmeServerException.class);
+          assertThat(control(authority, all).status().accountChangePending()).isFalse();
+          assertThat(authority.count("/sign-me-up", 201)).isEqualTo(isNewAccount ? 2 : 1);
+        });
+  }
+
+  @Test
+  void aCertificateGetsItsNewKeyAfterACrashAtAnyStepAndNoOldKeyRemains() throws Exception {
+    crashAtEachStep(
+        (authority, all, crashAndResume) -> {
+          all.put(
+              AcmeEntryNames.CERTIFICATE + "former.example.com",
+              all.get(AcmeEntryNames.CERTIFICATE + NAME));
+          control(authority, all).replaceKey(Optional.empty(), KeyAction.PREPARE);
+          CertificateKeys keys = new CertificateKeys(store(all, Runnable::run), Optional.empty());
+          PublicKey next = keys.next().orElseThrow().keys().getPublic();
+          crashAndResume.call();
+          assertThat(keys.certificates())
+              .extracting(one -> one.leaf().getPublicKey())
+              .containsExactly(next);
+          assertThat(keys.next()).isEmpty();
+          assertThat(authority.count("/finalize-order/", 200)).isEqualTo(2);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aKeyThatTheCaRefusesIsReplacedOnceDaneAllows(boolean hasDane) throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      KeyPair old = PemCodec.keys(all.get(AcmeEntryNames.CERTIFICATE + NAME));
+      // Pebble blocks no keys, but refuses to certify an account's.
+      new AccountBuilder()
+          .agreeToTermsOfService()
+          .useKeyPair(old)
+          .create(login(authority, all).getSession());
+      publish(old.getPublic(), hasDane ? List.of(old.getPublic()) : List.of());
+      clockOffset = RENEWED;
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      clockOffset = RENEWED.plusMinutes(6);
+      List<AcmeCertificate> states = keeper(authority, all, Runnable::run).renewIfNeeded();
+      if (hasDane) {
+        PublicKey next = nextKey(all);
+        assertThat(Iterables.getLast(states).describe())
+            .contains(
+                "the CA refuses the certificate's key",
+                "_25._tcp.mail.example.com. IN TLSA 3 1 1 " + digest(next));
+        publish(old.getPublic(), List.of(old.getPublic(), next));
+        Duration published = clockOffset;
+        for (int minutes : List.of(0, 48 * 60 - 1, 48 * 60 + 1)) {
+          assertThat(certificate(all).getPublicKey()).isEqualTo(old.getPublic());
+          clockOffset = published.plusMinutes(minutes);
+          keeper(authority, all, Runnable::run).renewIfNeeded();
+        }
+        assertThat(certificate(all).getPublicKey()).isEqualTo(next);
+      }
+      assertThat(certificate(all).getPublicKey()).isNotEqualTo(old.getPublic());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(KeyAction.class)
+  void aPreparedKeyWaitsForDnsWhileRenewalsGoOnUnlessTheOperatorDecides(KeyAction action)
+      throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      X509Certificate first = certificate(all);
+      publish(first.getPublicKey(), List.of(first.getPublicKey()));
+      control(authority, all).replaceKey(Optional.empty(), KeyAction.PREPARE);
+      PublicKey prepared = nextKey(all);
+      List<String> shown =
+          control(authority, all).replaceKey(Optional.empty(), action).tlsaRecords();
+      clockOffset = RENEWED;
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+
+      PublicKey served = certificate(all).getPublicKey();
+      assertThat(certificate(all)).isNotEqualTo(first);
+      switch (action) {
+        case PREPARE, CANCEL -> assertThat(served).isEqualTo(first.getPublicKey());
+        case NOW -> assertThat(served).isEqualTo(prepared);
+        case COMPROMISED -> assertThat(served).isNotIn(prepared, first.getPublicKey());
+      }
+      if (action == KeyAction.CANCEL) {
+        assertThat(all.keySet()).noneMatch(name -> name.startsWith(AcmeEntryNames.NEXT_KEY));
+      } else {
+        assertThat(shown)
+            .singleElement()
+            .asString()
+            .endsWith(digest(action == KeyAction.PREPARE ? prepared : served));
+      }
+    }
+  }
+
+  private interface CrashScenario {
+    void run(RecordingAcmeProxy authority, Map<String, String> all, Callable<?> crashAndResume)
+        throws Exception;
+  }
+
+  /** Runs a scenario on a cluster with a certificate, once for each step at which it can crash. */
+  private void crashAtEachStep(CrashScenario scenario) throws Exception {
+    int steps = crashAt(Integer.MAX_VALUE, scenario);
+    assertThat(steps).isGreaterThan(5);
+    ExecutorService threads = Executors.newFixedThreadPool(steps);
+    try {
+      for (Future<Integer> run :
+          threads.invokeAll(
+              IntStream.rangeClosed(1, steps)
+                  .<Callable<Integer>>mapToObj(step -> () -> crashAt(step, scenario))
+                  .toList())) {
+        run.get();
+      }
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private int crashAt(int step, CrashScenario scenario) throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    AtomicInteger done = new AtomicInteger();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      scenario.run(
+          authority,
+          all,
+          () -> {
+            Life life = new Life(step);
+            authority.onStep(life::lives);
+            done.set(life.live(keeper(authority, all, life::change)));
+            authority.onStep(() -> true);
+            return keeper(authority, all, Runnable::run).renewIfNeeded();
+          });
+    }
+    return done.get();
+  }
+
+  private AcmeControl control(RecordingAcmeProxy authority, Map<String, String> all)
+      throws Exception {
+    // No hosted domain is involved.
+    return new AcmeControl(
+        settings(authority),
+        store(all, Runnable::run),
+        null,
+        () -> CompletableFuture.completedStage(tlsa));
+  }
+
+  private Login login(RecordingAcmeProxy authority, Map<String, String> all) throws Exception {
+    return new AcmeAccount(settings(authority), store(all, Runnable::run)).login();
+  }
+
+  private static PublicKey nextKey(Map<String, String> all) throws Exception {
+    return new CertificateKeys(store(all, Runnable::run), Optional.empty())
+        .next()
+        .orElseThrow()
+        .keys()
+        .getPublic();
+  }
+
+  private void publish(PublicKey served, List<PublicKey> inDns) {
+    tlsa =
+        List.of(
+            new PublishedTlsa(
+                "_25._tcp." + NAME,
+                digest(served),
+                Optional.of(inDns.stream().map(key -> "3 1 1 " + digest(key)).toList())));
+  }
+
+  static String digest(PublicKey key) {
+    return Hashing.sha256().hashBytes(key.getEncoded()).toString();
   }
 }

@@ -57,7 +57,8 @@ class DomainCertificateRenewerTest {
                   Optional.empty(),
                   AcmeSettings.Challenge.HTTP_01,
                   Optional.empty(),
-                  Optional.of(authority.ca(directory))),
+                  Optional.of(authority.ca(directory)),
+                  AcmeSettings.KeyType.RSA),
               shared,
               domains,
               () -> true,
@@ -102,12 +103,39 @@ class DomainCertificateRenewerTest {
           .extracting(CertificateCheck::domain)
           .contains(SERVED);
 
+      assertThat(AcmeReport.read(shared).certificates())
+          .extracting(AcmeReport.AcmeCertificate::owner)
+          .containsExactlyInAnyOrder(SERVED, LATE);
+
       await(all.removeDomain(LATE));
       clockOffset = Duration.ofDays(62);
       renewer.renewDue();
       assertThat(await(loader.load(NAME))).hasSize(1).isNotEqualTo(first);
       assertThat(await(loader.load("autoconfig." + LATE))).isEmpty();
       assertThat(authority.count("/finalize-order/", 200)).isEqualTo(3);
+      AcmeReport report = AcmeReport.read(shared);
+      assertThat(report.certificates())
+          .extracting(AcmeReport.AcmeCertificate::owner)
+          .containsExactly(SERVED);
+      assertThat((long) report.earliestExpiry())
+          .isEqualTo(
+              PemCodec.chain(await(loader.load(NAME)).get(0))
+                  .get(0)
+                  .getNotAfter()
+                  .toInstant()
+                  .getEpochSecond());
+
+      authority.breakDown("/order-plz");
+      clockOffset = Duration.ofDays(80);
+      renewer.renewDue();
+      assertThat(AcmeReport.read(shared).failingOrders()).isOne();
+      served.clear();
+      clockOffset = Duration.ofDays(81);
+      renewer.renewDue();
+      assertThat(AcmeReport.read(shared).warnings(Instant.now()))
+          .singleElement()
+          .asString()
+          .contains(SERVED, "none of its host names");
     }
   }
 

@@ -3,14 +3,22 @@ package dev.staffetta.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.staffetta.cli.Staffetta;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.node.TestCluster;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -26,6 +34,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +47,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 @Tag("release")
 class PebbleTest {
+  private static final String RSA_ONLY = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+
   @TempDir private Path directory;
   private final ZoneServer zone = ZoneServer.start();
   private final DnsHook hook = DnsHook.start(zone);
@@ -66,6 +77,10 @@ class PebbleTest {
   }
 
   private TestNode node(String challenge) throws Exception {
+    return node(challenge, "");
+  }
+
+  private TestNode node(String challenge, String more) throws Exception {
     return TestNode.start(
         directory.resolve("data"),
         """
@@ -82,19 +97,20 @@ class PebbleTest {
           }
         }
         """
-            .formatted(
-                Pebble.ADDRESS,
-                httpPort,
-                httpsPort,
-                zone.setting(),
-                pebble.directory(),
-                directory,
-                challenge,
-                challenge.equals("dns-01") ? hook.program(directory) : ""));
+                .formatted(
+                    Pebble.ADDRESS,
+                    httpPort,
+                    httpsPort,
+                    zone.setting(),
+                    pebble.directory(),
+                    directory,
+                    challenge,
+                    challenge.equals("dns-01") ? hook.program(directory) : "")
+            + more);
   }
 
-  /** The issuer and names of the certificate that the node presents for a host name. */
-  private String shown(TestNode node, String name) {
+  /** The issuer, names and key digest of the certificate that the node presents for a host name. */
+  private String shown(TestNode node, String name, String... cipherSuites) {
     try (SSLSocket socket =
         (SSLSocket)
             anybody()
@@ -102,10 +118,17 @@ class PebbleTest {
                 .createSocket(InetAddress.getLoopbackAddress(), node.port(ListenerService.IMAPS))) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(name)));
+      if (cipherSuites.length > 0) {
+        parameters.setCipherSuites(cipherSuites);
+      }
       socket.setSSLParameters(parameters);
       socket.startHandshake();
       X509Certificate certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-      return certificate.getIssuerX500Principal() + " " + certificate.getSubjectAlternativeNames();
+      return certificate.getIssuerX500Principal()
+          + " "
+          + certificate.getSubjectAlternativeNames()
+          + " "
+          + CertificateRenewerTest.digest(certificate.getPublicKey());
     } catch (IOException | GeneralSecurityException e) {
       return e.toString();
     }
@@ -144,6 +167,8 @@ class PebbleTest {
                     .contains("Pebble", "autoconfig.example.com")
                     .doesNotContain("mta-sts");
               });
+      assertThat(shown(node, "mail.example.com", RSA_ONLY)).contains("Pebble");
+      assertThat(shown(node, "autoconfig.example.com", RSA_ONLY)).contains("Pebble", "autoconfig");
     }
     assertThat(hook.left()).as("records that nobody needs any more").isEmpty();
     pebble.close();
@@ -151,6 +176,92 @@ class PebbleTest {
       // Served right from the start.
       assertThat(shown(node, "unknown.example")).contains("Pebble", "mail.example.com");
     }
+  }
+
+  @Test
+  void anOperatorReplacesTheKeysAndLearnsOfFailures() throws Exception {
+    String host = "mail.example.com";
+    ConditionFactory soon =
+        await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(500));
+    String ecdsa;
+    try (TestNode node = node("http-01", "staffetta.tls.acme.key-type = ecdsa")) {
+      soon.until(
+          () ->
+              run(node, "tls status").contains("example.com: valid until")
+                  && shown(node, host).contains("Pebble"));
+      ecdsa = Iterables.getLast(Splitter.on(' ').split(shown(node, host)));
+    }
+    zone.add("_25._tcp." + host, "TLSA", "3 1 1 " + ecdsa);
+    try (TestNode node = node("http-01")) {
+      assertThat(shown(node, host, RSA_ONLY)).contains("SSLHandshakeException");
+      String record =
+          run(node, "tls replace-key")
+              .lines()
+              .filter(line -> line.startsWith("_25._tcp." + host))
+              .findFirst()
+              .orElseThrow();
+      String data = record.substring(record.indexOf("3 1 1 "));
+      soon.untilAsserted(
+          () ->
+              assertThat(run(node, "status"))
+                  .contains("warning: ACME certificate of (nodes)", record));
+      zone.add("_25._tcp." + host, "TLSA", data);
+      run(node, "tls retry");
+      soon.untilAsserted(
+          () -> assertThat(run(node, "tls status")).contains("the new key is used from"));
+      assertThat(shown(node, host)).endsWith(ecdsa);
+
+      String account = run(node, "tls status").lines().findFirst().orElseThrow();
+      run(node, "tls replace-account-key --new-account --yes");
+      run(node, "tls replace-key --now --yes");
+      assertThat(run(node, "tls replace-key --compromised --all-domains")).contains("new key: 1");
+      soon.untilAsserted(() -> assertThat(shown(node, host, RSA_ONLY)).endsWith(data.substring(6)));
+      soon.untilAsserted(
+          () ->
+              assertThat(
+                      StoredCertificates.read(
+                              node.mail().certificateStore(), node.store(), List.of("example.com"))
+                          .values())
+                  .hasSize(2)
+                  .allSatisfy(
+                      text ->
+                          assertThat(PemCodec.keys(text).getPublic().getAlgorithm())
+                              .isEqualTo("RSA")));
+      assertThat(shown(node, "autoconfig.example.com", RSA_ONLY)).contains("autoconfig");
+      assertThat(run(node, "tls status"))
+          .contains("account: https")
+          .doesNotContain(account + "\n", "requested");
+      assertThat(run(node, "audit"))
+          .contains(
+              "replaceCertificateKey", "compromised", "replaceAcmeAccountKey", "retryAcmeOrders");
+      assertThat(run(node, "tls replace-key --domain unknown.example"))
+          .contains("there is no domain unknown.example");
+      assertThat(run(node, "tls replace-key --now --cancel")).contains("mutually exclusive");
+
+      pebble.close();
+      run(node, "tls replace-key --domain example.com");
+      soon.untilAsserted(
+          () ->
+              assertThat(run(node, "status"))
+                  .containsPattern("ACME certificate of example.com: .*next attempt at"));
+      HttpRequest scrape =
+          HttpRequest.newBuilder(node.node().adminUrl().resolve("/metrics"))
+              .header("Authorization", "Bearer " + node.node().token())
+              .build();
+      assertThat(
+              HttpClient.newHttpClient().send(scrape, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("staffetta_acme_failing_orders 1.0")
+          .containsPattern("staffetta_acme_earliest_expiry_timestamp_seconds \\d");
+    }
+  }
+
+  /** Runs a command, and returns its output and errors. */
+  private static String run(TestNode node, String line) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    String target = " --url " + node.node().adminUrl() + " --token=" + node.node().token();
+    Staffetta.commandLine().setOut(out).setErr(out).execute((line + target).split(" ", -1));
+    return text.toString();
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -49,6 +50,7 @@ final class RecordingAcmeProxy implements AutoCloseable {
 
   private volatile BooleanSupplier isHeard = () -> true;
   private volatile String failingPath = "none";
+  private volatile Optional<Duration> rateLimit = Optional.empty();
 
   record Request(String path, String payload, int status) {}
 
@@ -109,6 +111,11 @@ final class RecordingAcmeProxy implements AutoCloseable {
     failingPath = path;
   }
 
+  /** From now on, refuses new orders because of a rate limit, for this long. */
+  void rateLimit(Duration wait) {
+    rateLimit = Optional.of(wait);
+  }
+
   List<Request> requests() {
     return List.copyOf(requests);
   }
@@ -157,6 +164,14 @@ final class RecordingAcmeProxy implements AutoCloseable {
   private Answer answer(String method, String path, byte[] body) throws IOException {
     if (path.contains(failingPath)) {
       return new Answer(503, List.of(), "");
+    }
+    if (path.equals("/order-plz") && rateLimit.isPresent()) {
+      return new Answer(
+          429,
+          List.of(
+              "Content-Type: application/problem+json",
+              "Retry-After: " + rateLimit.get().toSeconds()),
+          "{\"type\": \"urn:ietf:params:acme:error:rateLimited\", \"detail\": \"too many\"}");
     }
     if (path.startsWith("/renewal/")) {
       Window window = renewal.orElseThrow();

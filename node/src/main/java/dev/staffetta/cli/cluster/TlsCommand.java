@@ -1,22 +1,76 @@
 package dev.staffetta.cli.cluster;
 
+import static java.util.Objects.requireNonNullElseGet;
+
+import dev.staffetta.acme.AcmeControl.AcmeStatus;
+import dev.staffetta.acme.AcmeControl.KeyReplacement;
+import dev.staffetta.admin.cluster.AcmeRoutes;
 import dev.staffetta.admin.cluster.NodeRoutes;
+import dev.staffetta.admin.domain.DomainRoutes;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.cli.terminal.Confirmation;
 import dev.staffetta.cli.terminal.SubcommandUsage;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code staffetta tls}: manages the certificate presented to clients. */
 @Command(
     name = "tls",
-    description = "Manage the TLS certificate that mail clients see.",
+    description = "Manage the TLS certificates that mail clients see.",
     synopsisSubcommandLabel = "COMMAND")
 public final class TlsCommand implements Runnable {
+  private static final String SEE_STATUS = "'staffetta tls status' shows the progress.";
+
   @Spec private CommandSpec spec;
+
+  static final class Domains {
+    @Option(
+        names = "--domain",
+        paramLabel = "DOMAIN",
+        description = "This hosted domain's certificate.")
+    private Optional<String> one = Optional.empty();
+
+    @Option(names = "--all-domains", description = "The certificates of all hosted domains.")
+    private boolean isAll;
+
+    /** The value of the parameter {@code domain} for each request. */
+    List<Optional<String>> select(AdminClient client) throws CommandFailedException {
+      return isAll
+          ? client.list(DomainRoutes.LIST_DOMAINS).toList().stream().map(Optional::of).toList()
+          : List.of(one);
+    }
+  }
+
+  static final class KeyOptions {
+    @Option(names = "--now", description = "Use the new key without waiting for DNS.")
+    private boolean isNow;
+
+    @Option(
+        names = "--compromised",
+        description =
+            "After a break-in: like --now, but never with a key that was prepared earlier.")
+    private boolean isCompromised;
+
+    @Option(names = "--cancel", description = "Discard a new key that is not yet in use.")
+    private boolean isCancel;
+
+    String action() {
+      if (isCancel) {
+        return "cancel";
+      }
+      return isCompromised ? "compromised" : isNow ? "now" : "prepare";
+    }
+  }
 
   @Override
   public void run() {
@@ -34,5 +88,103 @@ public final class TlsCommand implements Runnable {
     for (AdminClient node : api.reachableClients()) {
       spec.commandLine().getOut().println(node.call(NodeRoutes.RELOAD_TLS).tls());
     }
+  }
+
+  @Command(
+      name = "status",
+      description =
+          "Show the ACME account, and the certificates that expire first, fail to renew or wait for a new key.")
+  void status(
+      @Mixin AdminApiOptions api,
+      @Option(names = "--json", description = "Print JSON.") boolean isJson)
+      throws CommandFailedException {
+    AcmeStatus status = api.client().call(AcmeRoutes.GET_ACME);
+    PrintWriter out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(AdminJson.write(status));
+      return;
+    }
+    out.println(
+        "account: "
+            + status.account().orElse("not registered yet")
+            + (status.accountChangePending() ? " (a new key is requested)" : ""));
+    status.certificates().forEach(certificate -> out.println(certificate.describe()));
+  }
+
+  @Command(
+      name = "retry",
+      description = {
+        "Retry failed ACME orders now.",
+        "Without an option, retries those that 'tls status' lists."
+      })
+  void retry(@Mixin AdminApiOptions api, @ArgGroup Domains domains) throws CommandFailedException {
+    AdminClient client = api.client();
+    for (Optional<String> domain : requireNonNullElseGet(domains, Domains::new).select(client)) {
+      client.request(AcmeRoutes.RETRY_ACME_ORDERS).query("domain", domain).send();
+    }
+    spec.commandLine().getOut().println("Requested a retry. " + SEE_STATUS);
+  }
+
+  @Command(
+      name = "replace-key",
+      description = {
+        "Replace the key of the nodes' ACME certificate, or of hosted domains' certificates.",
+        "If the nodes have TLSA records (DANE), prints the new records. The cluster uses the key two days after it finds them in DNS. Otherwise it does so at once."
+      })
+  void replaceKey(
+      @Mixin AdminApiOptions api,
+      @ArgGroup Domains domains,
+      @ArgGroup KeyOptions options,
+      @Mixin Confirmation confirmation)
+      throws CommandFailedException {
+    AdminClient client = api.client();
+    PrintWriter out = spec.commandLine().getOut();
+    KeyOptions given = requireNonNullElseGet(options, KeyOptions::new);
+    boolean isForced = given.isNow || given.isCompromised;
+    if (isForced && domains == null) {
+      confirmation.require(
+          "If the nodes have TLSA records, senders that check DANE defer mail until they see the new key's. Continue?");
+    }
+    int pending = 0;
+    for (Optional<String> domain : requireNonNullElseGet(domains, Domains::new).select(client)) {
+      KeyReplacement result =
+          client
+              .request(AcmeRoutes.REPLACE_CERTIFICATE_KEY)
+              .query("domain", domain)
+              .query("action", given.action())
+              .send();
+      pending += result.pending() ? 1 : 0;
+      if (!result.tlsaRecords().isEmpty()) {
+        out.println(
+            isForced
+                ? "Publish these DNS records now, and remove the old ones once the key is in use:"
+                : "Add these DNS records. The cluster uses the key two days after it finds them; only then remove the old ones:");
+        result.tlsaRecords().forEach(out::println);
+      }
+    }
+    out.println(
+        given.isCancel
+            ? "Cancelled, unless the new key was already in use."
+            : "Certificates that get a new key: " + pending + ". " + SEE_STATUS);
+  }
+
+  @Command(
+      name = "replace-account-key",
+      description = "Replace the key of the cluster's ACME account. Certificates are not affected.")
+  void replaceAccountKey(
+      @Mixin AdminApiOptions api,
+      @Option(
+              names = "--new-account",
+              description = "Deactivate the account, and register a new one.")
+          boolean isNewAccount,
+      @Mixin Confirmation confirmation)
+      throws CommandFailedException {
+    AdminClient client = api.client();
+    if (isNewAccount) {
+      confirmation.require(
+          "CAA records and raised rate limits that name the account do not apply to a new one. Deactivate it for good?");
+    }
+    client.request(AcmeRoutes.REPLACE_ACME_ACCOUNT_KEY).query("newAccount", isNewAccount).send();
+    spec.commandLine().getOut().println("Requested a new key. " + SEE_STATUS);
   }
 }

@@ -1,0 +1,155 @@
+package dev.staffetta.admin.cluster;
+
+import com.google.common.base.Enums;
+import dev.staffetta.acme.AcmeCertificateManager;
+import dev.staffetta.acme.AcmeControl;
+import dev.staffetta.acme.AcmeControl.AcmeStatus;
+import dev.staffetta.acme.AcmeControl.KeyAction;
+import dev.staffetta.acme.AcmeControl.KeyReplacement;
+import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Endpoint;
+import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.endpoint.Parameter;
+import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.model.Refusal;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Admin API routes for ACME certificates and their keys. All are for operators only. */
+public record AcmeRoutes(AdminServices services) implements Routes {
+  private static final int MAX_WARNINGS = 5;
+
+  public static final Operation<Void, AcmeStatus> GET_ACME =
+      Operation.get(
+              "/v1/acme",
+              "getAcme",
+              "Get the ACME account, and the certificates that expire first or fail")
+          .notInConsole()
+          .returns(AcmeStatus.class);
+
+  public static final Operation<Void, Void> RETRY_ACME_ORDERS =
+      Operation.post("/v1/acme/retry", "retryAcmeOrders", "Retry failed certificate orders now")
+          .query(Parameter.text("domain", "Only this domain's; default: all that getAcme lists"))
+          .notInConsole()
+          .returnsNothing();
+
+  public static final Operation<Void, KeyReplacement> REPLACE_CERTIFICATE_KEY =
+      Operation.post(
+              "/v1/acme/certificate-key",
+              "replaceCertificateKey",
+              "Request a new key for a certificate")
+          .query(Parameter.text("domain", "This domain's certificate; default: the nodes'"))
+          .query(Parameter.text("action", "prepare (default), now, compromised or cancel"))
+          .notInConsole()
+          .returns(KeyReplacement.class);
+
+  public static final Operation<Void, Void> REPLACE_ACME_ACCOUNT_KEY =
+      Operation.post(
+              "/v1/acme/account-key",
+              "replaceAcmeAccountKey",
+              "Request a new key for the ACME account")
+          .query(Parameter.flag("newAccount", "Deactivate the account, and register a new one"))
+          .notInConsole()
+          .returnsNothing();
+
+  private record Acme(Optional<AcmeControl> control, Executor blocking) {}
+
+  private interface Call<T> {
+    T apply(AcmeControl control) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Serves the routes, and adds the certificates' warnings to the cluster's status.
+   *
+   * @param manager empty if ACME is off
+   */
+  public static void bind(
+      AdminServices services, Optional<AcmeCertificateManager> manager, Executor blocking) {
+    services.bind(Acme.class, new Acme(manager.map(AcmeCertificateManager::control), blocking));
+    manager.ifPresent(
+        acme ->
+            services
+                .get(StatusWarnings.class)
+                .add(() -> CompletableFuture.completedStage(warnings(acme))));
+  }
+
+  @Override
+  public List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.of(GET_ACME, request -> run(AcmeControl::status)),
+        Endpoint.action(RETRY_ACME_ORDERS, this::retry),
+        Endpoint.of(REPLACE_CERTIFICATE_KEY, this::replaceKey),
+        Endpoint.action(REPLACE_ACME_ACCOUNT_KEY, this::replaceAccountKey));
+  }
+
+  private static List<StatusWarning> warnings(AcmeCertificateManager acme) {
+    return acme.report().warnings(Instant.now()).stream()
+        .limit(MAX_WARNINGS)
+        .map(
+            text -> new StatusWarning("certificate-problem", text + "; see 'staffetta tls status'"))
+        .toList();
+  }
+
+  private CompletionStage<?> retry(AdminRequest request) {
+    Optional<String> domain = request.queryDomain();
+    request.audit("certificate", domain.orElse("all"));
+    return run(
+        control -> {
+          control.retry(domain);
+          return true;
+        });
+  }
+
+  private CompletionStage<KeyReplacement> replaceKey(AdminRequest request) {
+    Optional<String> domain = request.queryDomain();
+    String name = request.query("action").orElse("prepare");
+    KeyAction action =
+        Enums.getIfPresent(KeyAction.class, name.toUpperCase(Locale.ROOT))
+            .toJavaUtil()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "action must be prepare, now, compromised or cancel"));
+    request.audit("action", name);
+    request.audit("certificate", domain.orElse("nodes"));
+    return run(control -> control.replaceKey(domain, action));
+  }
+
+  private CompletionStage<?> replaceAccountKey(AdminRequest request) {
+    boolean isNewAccount = request.flag("newAccount");
+    request.audit("newAccount", isNewAccount);
+    return run(
+        control -> {
+          control.replaceAccountKey(isNewAccount);
+          return true;
+        });
+  }
+
+  private <T> CompletionStage<T> run(Call<T> call) {
+    Acme acme = services.supplier(Acme.class).get();
+    AcmeControl control =
+        acme.control()
+            .orElseThrow(
+                () ->
+                    new Refusal(Refusal.Code.CANNOT, "ACME is off: tls.acme.directory is not set"));
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return call.apply(control);
+          } catch (IOException e) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, e.getMessage());
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "this node is stopping");
+          }
+        },
+        acme.blocking());
+  }
+}
