@@ -280,7 +280,33 @@ tests:
           - exp_labels: { severity: warning, instance: n1, use: mail }
             exp_annotations:
               summary: A certificate expires within two weeks
-              description: The use label says whether it is presented to mail clients or to other nodes.
+              description: The use label says which one. For acme, 'staffetta status' names it.
+
+  - interval: 1m
+    input_series:
+      - series: 'staffetta_acme_earliest_expiry_timestamp_seconds{instance="n1"}'
+        values: 864000x180
+      - series: 'staffetta_acme_earliest_expiry_timestamp_seconds{instance="n2"}'
+        values: NaN+0x180
+      - series: 'staffetta_acme_failing_orders{instance="n1"}'
+        values: 2x180
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: StaffettaCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: warning, use: acme }
+            exp_annotations:
+              summary: A certificate expires within two weeks
+              description: The use label says which one. For acme, 'staffetta status' names it.
+      - eval_time: 1h
+        alertname: StaffettaCertificateOrdersFailing
+      - eval_time: 3h
+        alertname: StaffettaCertificateOrdersFailing
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A certificate cannot be obtained or renewed
+              description: Run 'staffetta tls status' to see which one, and the CA's reason.
 
   - interval: 1m
     input_series:
@@ -532,6 +558,10 @@ tests:
         values: 5x180
       - series: 'staffetta_certificate_expiry_timestamp_seconds{instance="n1",use="mail"}'
         values: 8640000x180
+      - series: 'staffetta_acme_earliest_expiry_timestamp_seconds{instance="n1"}'
+        values: NaN+0x60 8640000x120
+      - series: 'staffetta_acme_failing_orders{instance="n1"}'
+        values: 0x90 1x90
       - series: 'staffetta_domain_dns_problems{instance="n1",domain="example.com"}'
         values: 2x60 stale
       - series: 'jvm_memory_used_bytes{instance="n1",job="staffetta",id="G1 Old Gen"}'

@@ -302,12 +302,23 @@ groups:
           description: Senders are not told about failed deliveries.
 
       - alert: StaffettaCertificateExpiring
-        expr: staffetta_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: >
+          staffetta_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          or label_replace(min(staffetta_acme_earliest_expiry_timestamp_seconds), "use", "acme", "", "") - time() < 14 * 86400
         labels:
           severity: warning
         annotations:
           summary: A certificate expires within two weeks
-          description: The use label says whether it is presented to mail clients or to other nodes.
+          description: The use label says which one. For acme, 'staffetta status' names it.
+
+      - alert: StaffettaCertificateOrdersFailing
+        expr: max(staffetta_acme_failing_orders) > 0
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate cannot be obtained or renewed
+          description: Run 'staffetta tls status' to see which one, and the CA's reason.
 
       - alert: StaffettaSettingsDiffer
         expr: max(staffetta_settings_differing) > 0
