@@ -41,14 +41,14 @@ final class DoubleFaultScenario implements Scenario {
   static final int PARTITIONS = 2;
 
   private static final int NODES = 3;
-  private static final int SLOWDOWN = 4;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int SLOWDOWN = 10;
+  private static final Duration LIMIT = ScenarioContext.HEALS_WITHIN;
 
   private static final List<String> SETTINGS =
       List.of(
           "staffetta.store.partitions = " + PARTITIONS,
           "staffetta.store.raft.cut-after-bytes = 2M",
-          "staffetta.store.raft.retain-bytes = 0",
+          "staffetta.store.raft.retain-bytes = 3M",
           "staffetta.store.volumes.size-bytes = 4M",
           "staffetta.mailboxes.undelete.retention = 10s",
           // An erasure waits this long before it touches a file.
@@ -66,7 +66,11 @@ final class DoubleFaultScenario implements Scenario {
   private final List<Recovery> recoveries;
   private final SplittableRandom seeds;
   private final Consumer<String> out;
+
+  /** Both are confined to the scenario's thread. */
   private int partitions = PARTITIONS;
+
+  private long archivedFrom;
 
   /** Starts the cluster, for one round of each of these recoveries. */
   DoubleFaultScenario(
@@ -112,18 +116,28 @@ final class DoubleFaultScenario implements Scenario {
     SharingProof sharing = new SharingProof(round, nodes, 1);
     prepare(sharing);
     Random random = new Random(seeds.nextLong());
-    try (ClientLoad load = new ClientLoad(round.slowed(SLOWDOWN), nodes, 1, random)) {
+    try (ClientLoad load = new ClientLoad(round.slowed(SLOWDOWN), nodes, 1, random);
+        ClientLoad appends = new ClientLoad(context.scene(), List.of(), 0, random)) {
       load.moveBetweenAccounts(sharing, nodes.subList(0, 1), random.nextLong());
       for (int i = 0; i < NODES; i++) {
         load.search(nodes.get(i), random);
-        load.append(nodes.get(i), context.accounts().get(i), random);
+        appends.appendSmall(nodes.get(i), context.accounts().get(i), random);
       }
       for (int i = 0; i < recoveries.size(); i++) {
         out.accept("round " + (i + 1) + ": " + recoveries.get(i));
         strikeInside(recoveries.get(i), i + 1);
       }
+      appends.end();
       load.end();
       return check(sharing);
+    }
+  }
+
+  /** A cluster that is stuck may still have faults, so its store is not checked. */
+  @Override
+  public List<Violation> runAndCheckStore() throws InterruptedException {
+    try {
+      return Scenario.super.runAndCheckStore();
     } catch (IOException stuck) {
       List<Violation> violations = new ArrayList<>(context.checkSoFar());
       violations.add(new Violation("each recovery begins and ends", stuck.toString(), List.of()));
@@ -137,6 +151,7 @@ final class DoubleFaultScenario implements Scenario {
     Files.writeString(file, SharingProof.accounts(context.scene().password()));
     context.administer("apply", file.toString());
     context.administer("domain", "set", "example.com", "archive-account=" + ArchiveProof.ACCOUNT);
+    archivedFrom = context.recorder().now() + ArchiveProof.BEGINS_WITHIN.toNanos();
     sharing.prepare();
     backups.awaitShipped();
   }
@@ -246,7 +261,7 @@ final class DoubleFaultScenario implements Scenario {
         new SearchLoad(node, context.scene(), 0).searchAll(account);
       }
     }
-    int copies = ArchiveProof.check(context.scene(), cluster.addresses().get(0));
+    int copies = ArchiveProof.check(context.scene(), cluster.addresses().get(0), archivedFrom);
     List<Violation> violations = new ArrayList<>(context.settle());
     out.accept(
         "%d acknowledged, %d archive copies, %d moves between accounts, %d violations"

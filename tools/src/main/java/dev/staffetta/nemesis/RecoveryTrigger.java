@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Causes one recovery, and waits until a node is inside it. */
 final class RecoveryTrigger {
-  private static final Duration BEGINS_WITHIN = Duration.ofMinutes(2);
+  private static final Duration BEGINS_WITHIN = ScenarioContext.HEALS_WITHIN;
 
   /** A rebuild takes one of several paths, and may have to wait for a node that is down. */
   private static final Duration REBUILD_ADVANCES_WITHIN = Duration.ofSeconds(10);
@@ -46,8 +46,8 @@ final class RecoveryTrigger {
   private static final List<String> DAMAGE_FOUND =
       List.of("discarding the local replica", "truncated after entry", "discarding the log");
 
-  /** Twice the log that the nodes keep before they truncate it. */
-  private static final int BALLAST_MEGABYTES = 5;
+  /** More than the log that the nodes keep for an absent one. */
+  private static final int BALLAST_MEGABYTES = 8;
 
   /**
    * A recovery under way.

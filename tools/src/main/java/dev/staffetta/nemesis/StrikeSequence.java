@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class StrikeSequence {
   /** What follows a fault that leaves data unsynced is most often what destroys such data. */
   private static final List<Strike> AFTER_UNSYNCED =
-      List.of(Strike.POWER_CUT, Strike.POWER_CUT, Strike.POWER_CUT, Strike.RESTART);
+      List.of(Strike.POWER_CUT, Strike.POWER_CUT, Strike.RESTART);
 
   /** Enough for the clients to have written to each partition. */
   private static final int WRITES = 12;
@@ -62,7 +62,8 @@ final class StrikeSequence {
 
   /** Strikes inside a recovery, lets it continue, and often strikes again. */
   void strikeInside(Begun begun) throws IOException, InterruptedException {
-    Strike strike = any(List.of(Strike.values()));
+    // What a node promises while its disk hangs takes two more faults to test, so that is favoured.
+    Strike strike = random.nextInt(4) == 0 ? Strike.HANG_FSYNC : any(List.of(Strike.values()));
     List<Integer> victims = victims(begun);
     try (var held = begun.held()) {
       strike(strike, victims);
@@ -70,7 +71,7 @@ final class StrikeSequence {
     for (int more = 0; more < 2; more++) {
       boolean leavesUnsynced =
           List.of(Strike.HANG_FSYNC, Strike.SLOW_FSYNC, Strike.RESTART).contains(strike);
-      boolean goesOn = random.nextDouble() < (leavesUnsynced ? 0.8 : 0.4);
+      boolean goesOn = random.nextDouble() < (leavesUnsynced ? 0.9 : 0.6);
       letItWork(strike);
       if (!goesOn) {
         return;
