@@ -102,7 +102,7 @@ public final class BodyReader {
   }
 
   private synchronized void append(ByteString part, long size) {
-    memory.recordProgress(true);
+    memory.recordProgress(part.size(), true);
     if (size > maxBytes) {
       refuse(tooLarge());
       memory.trim(0);

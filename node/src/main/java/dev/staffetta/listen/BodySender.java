@@ -57,12 +57,12 @@ public final class BodySender {
     return Source.unfoldAsync(
             NotUsed.getInstance(),
             none -> {
-              memory.recordProgress(false);
+              memory.recordProgress(0, false);
               return sender
                   .next()
                   .thenApply(
                       chunk -> {
-                        memory.recordProgress(true);
+                        memory.recordProgress(chunk.map(ByteString::size).orElse(0), true);
                         return chunk.map(bytes -> Pair.create(none, bytes));
                       });
             })

@@ -73,7 +73,7 @@ final class CalendarRoute extends JmapRoute {
     return JmapHttpResponses.read(
             request,
             context().settings().jmap().maxRequestSizeInBytes(),
-            size -> Math.max(JmapJson.memoryFor(size), 2 * GroupwareLimits.memoryToParse(size)),
+            size -> Math.max(JmapJson.memoryFor(size), GroupwareLimits.memoryToParse(size)),
             context())
         .thenCompose(
             json -> api.run(user, login.authority(), operation, requireAccount(user, json), memory))

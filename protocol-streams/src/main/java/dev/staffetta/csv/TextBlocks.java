@@ -35,12 +35,21 @@ public final class TextBlocks extends AbstractIterator<String> {
         pending = new StringBuilder().append(buffer, cut, length - cut);
         return block;
       }
-      int skipped = pending.length() > maxLineLength ? length - (isBreak(previous) ? 1 : 0) : 0;
-      pending.append(buffer, skipped, length - skipped);
+      int start = pending.length() > maxLineLength ? startOfLineEnd(length) : 0;
+      pending.append(buffer, start, length - start);
     }
     String last = pending.toString();
     pending = new StringBuilder();
     return last.isEmpty() ? endOfData() : last;
+  }
+
+  /** Up to three characters, as in a CRLF that was converted once more. */
+  private int startOfLineEnd(int length) {
+    int start = length;
+    while (start > Math.max(0, length - 3) && isBreak(buffer[start - 1])) {
+      start--;
+    }
+    return start;
   }
 
   private int read() {

@@ -19,7 +19,10 @@ public final class RequestMemory implements AutoCloseable {
   /** A request uses so much without asking the budget. Also the step in which it asks for more. */
   public static final int FREE_BYTES = 64 << 10;
 
-  /** The client has kept the request waiting for some time before, and perhaps does so now. */
+  /** A client that moves a megabyte a second is not slow. */
+  private static final long NANOS_PER_BYTE = 1000;
+
+  /** How far the client has fallen behind that rate, and since when it is being waited for. */
   private record Transfer(Runnable abort, long waitedNanos, OptionalLong waitingSince) {}
 
   private final RequestGate gate;
@@ -30,6 +33,9 @@ public final class RequestMemory implements AutoCloseable {
 
   private final AtomicReference<Optional<Transfer>> transfer =
       new AtomicReference<>(Optional.empty());
+
+  /** A request with many steps must not wait in vain for each. */
+  private volatile boolean hasWaitedInVain;
 
   // The fields below are guarded by this object's lock.
   private Optional<MemoryBudget.Held> reservation = Optional.empty();
@@ -66,9 +72,14 @@ public final class RequestMemory implements AutoCloseable {
     if (tryReserve(bytes)) {
       return CompletableFuture.completedStage(null);
     }
+    if (hasWaitedInVain) {
+      return CompletableFuture.failedStage(gate.busy());
+    }
     long wanted = withinLimit(bytes) - FREE_BYTES;
     shrinkTo(0);
-    return gate.await(owner, wanted, usedBytes()).thenAccept(granted -> adopt(granted, wanted));
+    return gate.await(owner, wanted, usedBytes())
+        .whenComplete((granted, failure) -> hasWaitedInVain = failure != null)
+        .thenAccept(granted -> adopt(granted, wanted));
   }
 
   /** Like {@link #reserve}, without waiting. */
@@ -144,14 +155,18 @@ public final class RequestMemory implements AutoCloseable {
     transfer.set(Optional.of(new Transfer(abort, 0, OptionalLong.of(gate.ticker.read()))));
   }
 
-  /** Notes that data has moved, and who has to act next. */
-  public void recordProgress(boolean isClientsTurn) {
+  /** Notes that so much data has moved, and who has to act next. */
+  public void recordProgress(long bytes, boolean isClientsTurn) {
     long now = gate.ticker.read();
     OptionalLong since = isClientsTurn ? OptionalLong.of(now) : OptionalLong.empty();
     transfer.updateAndGet(
         running ->
             running.map(
-                old -> new Transfer(old.abort(), old.waitedNanos() + currentWait(old), since)));
+                old ->
+                    new Transfer(
+                        old.abort(),
+                        Math.max(0, old.waitedNanos() + currentWait(old) - bytes * NANOS_PER_BYTE),
+                        since)));
   }
 
   public void endTransfer() {
