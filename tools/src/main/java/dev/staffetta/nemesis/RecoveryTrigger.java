@@ -24,6 +24,7 @@ import dev.staffetta.nemesis.fault.OverlappingFaults;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.fault.SplitStep;
 import dev.staffetta.nemesis.fault.Step;
+import dev.staffetta.nemesis.fault.StoreAudit;
 import dev.staffetta.nemesis.fault.Strike;
 import dev.staffetta.store.disk.RaftLogSegment;
 import dev.staffetta.store.disk.ReplicaDirectory;
@@ -41,10 +42,6 @@ final class RecoveryTrigger {
 
   /** A rebuild takes one of several paths, and may have to wait for a node that is down. */
   private static final Duration REBUILD_ADVANCES_WITHIN = Duration.ofSeconds(10);
-
-  /** What a node logs when it finds damage. The last two are for the end of a Raft log. */
-  private static final List<String> DAMAGE_FOUND =
-      List.of("discarding the local replica", "truncated after entry", "discarding the log");
 
   /** More than the log that the nodes keep for an absent one. */
   private static final int BALLAST_MEGABYTES = 8;
@@ -103,6 +100,7 @@ final class RecoveryTrigger {
     strikes.maybeLag(faults.others(damaged).stream().filter(node -> node != source).toList());
     boolean isAlone = random.nextBoolean();
     FileKind kind = any(FileKind.LEVELDB_TABLE, FileKind.RAFT_LOG);
+    Await.until("there is a " + kind, BEGINS_WITHIN, () -> cluster.hasFiles(damaged, kind));
     // A running node does not read its Raft log again.
     if (isAlone || kind == FileKind.RAFT_LOG || random.nextBoolean()) {
       strikes.strike(any(Strike.KILL, Strike.POWER_CUT), damaged);
@@ -110,7 +108,7 @@ final class RecoveryTrigger {
     if (isAlone) {
       strikes.strike(any(Strike.KILL, Strike.POWER_CUT), source);
     }
-    long found = damageFound(damaged);
+    long found = cluster.countInLog(damaged, StoreAudit.REBUILT);
     strikes.say(faults.rot(damaged, kind, random));
     cluster.healLinks(true);
     faults.resume(List.of(damaged));
@@ -132,7 +130,7 @@ final class RecoveryTrigger {
           BEGINS_WITHIN,
           () -> {
             faults.requireNoneHasExited();
-            return damageFound(node) > before;
+            return cluster.countInLog(node, StoreAudit.REBUILT) > before;
           });
     } finally {
       scrubs.shutdownNow();
@@ -148,14 +146,6 @@ final class RecoveryTrigger {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private long damageFound(int node) throws IOException {
-    long lines = 0;
-    for (String text : DAMAGE_FOUND) {
-      lines += cluster.countInLog(node, text);
-    }
-    return lines;
   }
 
   Begun snapshot() throws IOException, InterruptedException {
@@ -219,6 +209,7 @@ final class RecoveryTrigger {
   }
 
   Begun rotation(RotationProof rotations) throws IOException, InterruptedException {
+    writeBallast(1);
     return request(
         any(REKEY_METADATA, REKEY_VOLUME, REKEY_LOG),
         List.of(any(cluster.numbers())),

@@ -186,8 +186,17 @@ public final class Nemesis {
       strike(new SlowDisk(cut.nodes(), FOR_EVER));
       Thread.sleep(HANGS_BEFORE_POWER_CUT.toMillis());
     }
-    strike(new Stop(cut.nodes().stream().filter(n -> cluster.process(n).isAlive()).toList()));
-    strike(new Kill(cut.nodes()));
+    List<Integer> running = cut.nodes().stream().filter(n -> cluster.process(n).isAlive()).toList();
+    strike(new Stop(running));
+    // A node's child processes would keep its file system busy.
+    List<ProcessHandle> children =
+        running.stream()
+            .flatMap(node -> ProcessHandle.of(cluster.process(node).pid()).stream())
+            .flatMap(ProcessHandle::descendants)
+            .toList();
+    children.forEach(ProcessHandle::destroyForcibly);
+    strike(new Kill(running));
+    children.forEach(child -> child.onExit().join());
     Random random = new Random(cut.seed());
     for (int node : cut.nodes()) {
       cluster.speedUpDisk(node);

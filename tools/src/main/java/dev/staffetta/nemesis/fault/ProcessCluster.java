@@ -390,6 +390,10 @@ public final class ProcessCluster implements AutoCloseable {
     disks.get(number).cutPower();
   }
 
+  public boolean hasFiles(int number, FileKind kind) {
+    return !files(number).files(kind).isEmpty();
+  }
+
   StoreFiles files(int number) {
     return new StoreFiles(directory.resolve("node" + number));
   }

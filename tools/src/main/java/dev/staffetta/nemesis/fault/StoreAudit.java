@@ -16,9 +16,11 @@ import java.util.Set;
  * is repaired from another; so any repair that no injected damage explains is a violation.
  */
 public final class StoreAudit {
+  /** What a node logs when it begins to rebuild a replica. */
+  public static final String REBUILT = "discarding the local replica";
+
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NAME = "the store audit";
-  private static final String REBUILT = "discarding the local replica";
   private static final List<String> DIVERGED =
       List.of("the replicas differ", "differs from that of the other replicas");
 
