@@ -89,8 +89,8 @@ final class ReplicaRebuilder implements AutoCloseable {
   private long rounds;
 
   /**
-   * When a refill was last done or ruled out, per partition; if that did not help, repeating it
-   * would not either.
+   * When a refill was last done or refused, per partition; if that did not help, repeating it would
+   * not either.
    */
   private final Map<Partition, Long> lastRefillNanos = new HashMap<>();
 
