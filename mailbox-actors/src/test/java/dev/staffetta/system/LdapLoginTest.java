@@ -7,10 +7,13 @@ import com.google.common.net.InetAddresses;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSimpleBindRequest;
+import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.OperationType;
+import com.unboundid.ldap.sdk.ResultCode;
 import dev.staffetta.account.passkey.SoftAuthenticator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
@@ -33,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +60,7 @@ class LdapLoginTest {
   private InMemoryDirectoryServer ldap;
   private String cacheFor = "0s";
   private String throttle = "{}";
+  private volatile Optional<LDAPException> bindFailure = Optional.empty();
 
   @BeforeEach
   void start() throws Exception {
@@ -69,12 +74,21 @@ class LdapLoginTest {
     person("carol", "carol's own");
   }
 
-  private static InMemoryDirectoryServer server(SinkCertificate shown)
-      throws LDAPException, IOException {
+  private InMemoryDirectoryServer server(SinkCertificate shown) throws LDAPException, IOException {
     InMemoryDirectoryServerConfig config = new InMemoryDirectoryServerConfig("dc=example");
     config.setSchema(null);
     config.addAdditionalBindCredentials("cn=staffetta", "may look");
     config.setAuthenticationRequiredOperationTypes(OperationType.SEARCH);
+    config.addInMemoryOperationInterceptor(
+        new InMemoryOperationInterceptor() {
+          @Override
+          public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest bind)
+              throws LDAPException {
+            if (bindFailure.isPresent() && bind.getRequest().getBindDN().startsWith("uid=")) {
+              throw bindFailure.get();
+            }
+          }
+        });
     SSLContext tls = shown.context();
     InetAddress here = InetAddress.getLoopbackAddress();
     config.setListenerConfigs(
@@ -300,8 +314,7 @@ class LdapLoginTest {
   }
 
   /** Logs in; the result completes when the session is ended. */
-  private static CompletableFuture<Void> session(
-      RunningMailSystem running, String user, String password) {
+  static CompletableFuture<Void> session(RunningMailSystem running, String user, String password) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     RunningMailSystem.await(
         running
@@ -339,6 +352,61 @@ class LdapLoginTest {
                   .resume(token, InetAddress.getLoopbackAddress(), () -> {})
                   .toCompletableFuture())
           .failsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  @Test
+  void aLockoutEndsNoSessionButALaterChangeOrDeactivationDoes() throws Exception {
+    List<LDAPException> lockouts =
+        List.of(
+            new LDAPException(
+                ResultCode.INVALID_CREDENTIALS,
+                "80090308: LdapErr: DSID-0C09044E, comment: AcceptSecurityContext error, data 775, v4563"),
+            new LDAPException(ResultCode.UNWILLING_TO_PERFORM, "Too many failed logins.\n"),
+            new LDAPException(ResultCode.UNWILLING_TO_PERFORM, "Entry permanently locked.\n"),
+            new LDAPException(
+                ResultCode.CONSTRAINT_VIOLATION, "Exceed password retry limit. Please try later."));
+    List<LDAPException> rejections =
+        List.of(
+            new LDAPException(ResultCode.INVALID_CREDENTIALS, "error, data 52e, v4563"),
+            new LDAPException(ResultCode.UNWILLING_TO_PERFORM, "Account inactivated."));
+    throttle = "{ failures = 100 }";
+    try (RunningMailSystem running = running(ldaps())) {
+      for (LDAPException rejection : rejections) {
+        bindFailure = Optional.empty();
+        CompletableFuture<Void> ended = session(running, "bob@example.com", "bob's own");
+        for (LDAPException lockout : lockouts) {
+          bindFailure = Optional.of(lockout);
+          assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
+        }
+        // Ending a session is asynchronous, so other work must come between.
+        assertThat(logIn(running, "alice@example.com", "secret of alice@example.com"))
+            .isEqualTo(IN);
+        assertThat(ended).isNotDone();
+
+        bindFailure = Optional.of(rejection);
+        assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
+        ended.get(30, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  @Test
+  void anOutageAdmitsALockedOutUserOnlyIfTheyHaveLoggedInSince() throws Exception {
+    try (RunningMailSystem running = running(ldaps())) {
+      for (String name : List.of("bob", "carol")) {
+        assertThat(logIn(running, name + "@example.com", name + "'s own")).isEqualTo(IN);
+        bindFailure =
+            Optional.of(
+                new LDAPException(ResultCode.UNWILLING_TO_PERFORM, "Too many failed logins."));
+        assertThat(logIn(running, name + "@example.com", name + "'s own")).isEqualTo("NOPERM");
+        bindFailure = Optional.empty();
+      }
+      assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo(IN);
+      ldap.shutDown(true);
+
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("UNAVAILABLE");
+      assertThat(logIn(running, "carol@example.com", "carol's own")).isEqualTo(IN);
     }
   }
 
@@ -440,6 +508,7 @@ class LdapLoginTest {
         {"accountExpires", "130000000000000000", "9223372036854775807"},
         {"pwdAccountLockedTime", "000001010000Z", "20260101000000Z"},
         {"pwdEndTime", "20200101000000Z", "29990101000000Z"},
+        {"krbPrincipalExpiration", "20200101000000Z", "29990101000000Z"},
         {"nsAccountLock", "TRUE", "false"},
         {"shadowExpire", "1", "-1"}
       };

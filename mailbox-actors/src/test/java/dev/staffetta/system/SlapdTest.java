@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +60,7 @@ class SlapdTest {
         include /etc/ldap/schema/inetorgperson.schema
         modulepath /usr/lib/ldap
         moduleload back_mdb
+        moduleload ppolicy
         pidfile %1$s/slapd.pid
         TLSCertificateFile %1$s/ca.pem
         TLSCertificateKeyFile %1$s/key.pem
@@ -67,6 +69,9 @@ class SlapdTest {
         directory %1$s/people
         access to attrs=userPassword by anonymous auth by * none
         access to * by dn.exact="cn=staffetta,dc=example" read by * none
+        rootdn "cn=root,dc=example"
+        overlay ppolicy
+        ppolicy_default "cn=policy,dc=example"
         """
             .formatted(directory));
     Files.writeString(
@@ -81,6 +86,14 @@ class SlapdTest {
         objectClass: simpleSecurityObject
         cn: staffetta
         userPassword: may look
+
+        dn: cn=policy,dc=example
+        objectClass: organizationalRole
+        objectClass: pwdPolicy
+        cn: policy
+        pwdAttribute: 2.5.4.35
+        pwdLockout: TRUE
+        pwdMaxFailure: 4
 
         dn: uid=bob,dc=example
         objectClass: inetOrgPerson
@@ -129,15 +142,33 @@ class SlapdTest {
     }
   }
 
+  private RunningMailSystem running() throws Exception {
+    return new RunningMailSystem(
+        directory,
+        "accounts.ldap { servers = [\"ldaps://localhost:" + port + "\"]",
+        "ca = \"" + file("ca.pem") + "\", base = \"dc=example\", create-accounts = true",
+        "bind-dn = \"cn=staffetta,dc=example\", bind-password = \"may look\" }",
+        "accounts.passwords.cache-for = 0s");
+  }
+
+  @Test
+  void aLockoutRefusesTheLoginAndEndsNoSession() throws Exception {
+    try (RunningMailSystem running = running()) {
+      running.account("alice@example.com");
+      CompletableFuture<Void> ended =
+          LdapLoginTest.session(running, "bob@example.com", "bob's (own)*");
+      for (String password : List.of("1", "2", "3", "4", "bob's (own)*")) {
+        assertThat(logIn(running, "bob@example.com", password)).isEqualTo("NOPERM");
+      }
+      // Ending a session is asynchronous, so other work must come between.
+      assertThat(logIn(running, "alice@example.com", "secret of alice@example.com")).isEqualTo(IN);
+      assertThat(ended).isNotDone();
+    }
+  }
+
   @Test
   void aSlapdUserLogsInAndIsServedFromTheCacheWhileSlapdIsDown() throws Exception {
-    try (RunningMailSystem running =
-        new RunningMailSystem(
-            directory,
-            "accounts.ldap { servers = [\"ldaps://localhost:" + port + "\"]",
-            "ca = \"" + file("ca.pem") + "\", base = \"dc=example\", create-accounts = true",
-            "bind-dn = \"cn=staffetta,dc=example\", bind-password = \"may look\" }",
-            "accounts.passwords.cache-for = 0s")) {
+    try (RunningMailSystem running = running()) {
       running.account("alice@example.com");
       for (String wrong : List.of("bob", "", "*", "may look")) {
         assertThat(logIn(running, "bob@example.com", wrong)).as(wrong).isEqualTo("NOPERM");

@@ -1,10 +1,13 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.base.Strings;
 import com.unboundid.ldap.sdk.Entry;
+import com.unboundid.ldap.sdk.LDAPException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Tells from a directory entry whether its user is disabled or expired. A lockout after failed
@@ -18,6 +21,7 @@ final class LdapAccountStatus {
           "accountExpires",
           "pwdAccountLockedTime",
           "pwdEndTime",
+          "krbPrincipalExpiration",
           "nsAccountLock",
           "shadowExpire");
 
@@ -32,6 +36,14 @@ final class LdapAccountStatus {
   /** OpenLDAP's password policy: locked until an administrator unlocks it. */
   private static final String LOCKED_PERMANENTLY = "00000101";
 
+  /**
+   * The messages of Active Directory, FreeIPA (two) and 389 Directory Server. Their result codes
+   * also stand for a wrong password or a disabled user.
+   */
+  private static final Pattern LOCKOUT =
+      Pattern.compile(
+          "\\bdata 775\\b|Too many failed logins|Entry permanently locked|Exceed password retry limit");
+
   private LdapAccountStatus() {}
 
   static boolean isDisabled(Entry entry, Instant now) {
@@ -42,11 +54,26 @@ final class LdapAccountStatus {
         || Optional.ofNullable(entry.getAttributeValue("pwdAccountLockedTime"))
             .filter(time -> time.startsWith(LOCKED_PERMANENTLY))
             .isPresent()
-        || Optional.ofNullable(entry.getAttributeValueAsDate("pwdEndTime"))
-            .filter(end -> !end.toInstant().isAfter(now))
-            .isPresent()
+        || isPast(entry, "pwdEndTime", now)
+        || isPast(entry, "krbPrincipalExpiration", now)
         || "true".equalsIgnoreCase(entry.getAttributeValue("nsAccountLock"))
         || number(entry, "shadowExpire").filter(day -> day > 0 && day <= today).isPresent();
+  }
+
+  /** Whether a failed bind says that its user is locked out after failed logins. */
+  static boolean isLockout(LDAPException failure) {
+    return LOCKOUT.matcher(Strings.nullToEmpty(failure.getDiagnosticMessage())).find();
+  }
+
+  /** OpenLDAP answers as for a wrong password, so only the entry shows a lockout. */
+  static boolean isLockedOut(Entry entry) {
+    return entry.hasAttribute("pwdAccountLockedTime");
+  }
+
+  private static boolean isPast(Entry entry, String attribute, Instant now) {
+    return Optional.ofNullable(entry.getAttributeValueAsDate(attribute))
+        .filter(end -> !end.toInstant().isAfter(now))
+        .isPresent();
   }
 
   private static Optional<Long> number(Entry entry, String attribute) {

@@ -64,6 +64,18 @@ final class LdapClient {
     T ask(LDAPConnection connection) throws LDAPException;
   }
 
+  /** The directory's answer to a password. */
+  sealed interface Verdict {}
+
+  /** The password is right. The user's name may be blank. */
+  record Accepted(String name) implements Verdict {}
+
+  /** The password is wrong, or its user is unknown or disabled. */
+  record Rejected() implements Verdict {}
+
+  /** Says nothing about the password. */
+  record LockedOut() implements Verdict {}
+
   private final LdapSettings settings;
 
   /** The index of the server that is tried first: the one after the last that failed. */
@@ -74,23 +86,31 @@ final class LdapClient {
   }
 
   /**
-   * The user's name, which may be blank, if the directory accepts the password. An unknown user
-   * takes as long as a wrong password.
+   * Checks a password. An unknown user takes as long as a wrong password.
    *
    * @throws LDAPException if no server can answer
    */
-  Optional<String> verifyPassword(AccountId account, String password) throws LDAPException {
+  Verdict verifyPassword(AccountId account, String password) throws LDAPException {
     if (password.isEmpty()) {
       // RFC 4513 5.1.2: a bind with an empty password succeeds without authenticating.
-      return Optional.empty();
+      return new Rejected();
     }
     return ask(
         connection -> {
           Optional<SearchResultEntry> user = findUser(connection, account);
           String dn = user.map(SearchResultEntry::getDN).orElse("cn=nobody," + settings.base());
-          return binds(connection, dn, password)
-              ? user.map(LdapClient::displayName)
-              : Optional.empty();
+          try {
+            connection.bind(dn, password);
+            return user.<Verdict>map(entry -> new Accepted(displayName(entry)))
+                .orElseGet(Rejected::new);
+          } catch (LDAPException e) {
+            // RFC 4511 4.2.2: any bind result other than success refuses the login.
+            if (!e.getResultCode().isConnectionUsable()) {
+              throw e;
+            }
+            log.debug("{} cannot bind", dn, e);
+            return isLockedOut(connection, account, e) ? new LockedOut() : new Rejected();
+          }
         });
   }
 
@@ -110,9 +130,7 @@ final class LdapClient {
     for (int attempt = 1; ; attempt++) {
       int index = (first + attempt - 1) % servers.size();
       try (LDAPConnection connection = server(servers.get(index)).getConnection()) {
-        if (!settings.bindDn().isEmpty()) {
-          connection.bind(settings.bindDn(), settings.bindPassword());
-        }
+        bindForSearches(connection);
         return query.ask(connection);
       } catch (LDAPException e) {
         boolean isFirstToFailOver =
@@ -170,17 +188,18 @@ final class LdapClient {
         .findFirst();
   }
 
-  /** RFC 4511 4.2.2: any bind result other than success refuses the login. */
-  private static boolean binds(LDAPConnection connection, String dn, String password)
+  /** Reads the entry again, since the lockout may have begun after the first search. */
+  private boolean isLockedOut(LDAPConnection connection, AccountId account, LDAPException failure)
       throws LDAPException {
-    try {
-      return connection.bind(dn, password).getResultCode().equals(ResultCode.SUCCESS);
-    } catch (LDAPException e) {
-      if (e.getResultCode().isConnectionUsable()) {
-        log.debug("{} cannot bind", dn, e);
-        return false;
-      }
-      throw e;
+    bindForSearches(connection);
+    return findUser(connection, account).filter(LdapAccountStatus::isLockedOut).isPresent()
+        || LdapAccountStatus.isLockout(failure);
+  }
+
+  /** A new connection is anonymous, and so is one after a failed bind (RFC 4511 4.2.1). */
+  private void bindForSearches(LDAPConnection connection) throws LDAPException {
+    if (!settings.bindDn().isEmpty()) {
+      connection.bind(settings.bindDn(), settings.bindPassword());
     }
   }
 

@@ -152,6 +152,27 @@ final class LdapPasswordStore {
   }
 
   /**
+   * If this is the stored password, it admits nobody until the directory accepts it again. Its hash
+   * stays, so that {@link #drop} still notices a change.
+   */
+  CompletionStage<Void> expire(
+      AccountId account, Optional<LoginState> logins, String password, Requester requester) {
+    Optional<LdapPassword> before = unexpired(logins);
+    return matches(account, before, password, requester)
+        .thenCompose(
+            isStored -> {
+              if (!isStored) {
+                return CompletableFuture.completedStage(null);
+              }
+              LdapPassword expired =
+                  new LdapPassword(before.orElseThrow().passwordHash(), Instant.EPOCH);
+              return credentialStore
+                  .change(account, replyTo -> new RecordLdapPassword(expired, replyTo))
+                  .thenAccept(done -> {});
+            });
+  }
+
+  /**
    * Forgets a password that the directory now rejects, and returns whether it was the stored one.
    */
   CompletionStage<Boolean> drop(

@@ -71,8 +71,8 @@ final class LdapPasswordVerifier {
   private final AtomicLong unavailableUntilNanos;
 
   /** A blocking query to the directory. */
-  private interface LdapQuery {
-    boolean ask() throws LDAPException;
+  private interface LdapQuery<T> {
+    T ask() throws LDAPException;
   }
 
   /** The directory's verdict on a password. */
@@ -184,28 +184,23 @@ final class LdapPasswordVerifier {
 
   private CompletionStage<LdapResult> verifyAtDirectory(
       AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
-    return ask(() -> bind(account, password), requester)
+    return ask(() -> directory.verifyPassword(account, password), requester)
         .handle(
-            (isRight, failure) -> {
+            (verdict, failure) -> {
               if (failure != null) {
                 return verifyOffline(account, credentials, password, requester);
               }
-              if (!isRight) {
-                return forget(account, credentials, password, requester)
+              if (!(verdict instanceof LdapClient.Accepted accepted)) {
+                return forget(account, credentials, password, verdict, requester)
                     .exceptionally(notForgotten -> LdapResult.UNCONFIRMED);
               }
+              pendingNames.put(account.address(), accepted.name());
               return credentials
                   .map(all -> remember(account, all, password, requester))
                   .orElseGet(() -> CompletableFuture.completedStage(null))
                   .thenApply(done -> LdapResult.RIGHT);
             })
         .thenCompose(answer -> answer);
-  }
-
-  private boolean bind(AccountId account, String password) throws LDAPException {
-    Optional<String> name = directory.verifyPassword(account, password);
-    name.ifPresent(found -> pendingNames.put(account.address(), found));
-    return name.isPresent();
   }
 
   private CompletionStage<LdapResult> verifyOffline(
@@ -266,8 +261,17 @@ final class LdapPasswordVerifier {
   }
 
   private CompletionStage<LdapResult> forget(
-      AccountId account, Optional<Credentials> credentials, String password, Requester requester) {
+      AccountId account,
+      Optional<Credentials> credentials,
+      String password,
+      LdapClient.Verdict verdict,
+      Requester requester) {
     localHashOf(credentials).ifPresent(hash -> earlierAccepted.forget(account, password, hash));
+    if (verdict instanceof LdapClient.LockedOut) {
+      return passwordStore
+          .expire(account, credentials.map(Credentials::logins), password, requester)
+          .thenApply(done -> LdapResult.WRONG);
+    }
     return passwordStore
         .drop(account, credentials.map(Credentials::logins), password, requester)
         .thenApply(wasStored -> wasStored ? LdapResult.WRONG_NOW : LdapResult.WRONG);
@@ -294,8 +298,8 @@ final class LdapPasswordVerifier {
             });
   }
 
-  private CompletionStage<Boolean> ask(LdapQuery query, Requester requester) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+  private <T> CompletionStage<T> ask(LdapQuery<T> query, Requester requester) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
     queryQueue.submit(
         requester,
         () -> {
@@ -313,7 +317,7 @@ final class LdapPasswordVerifier {
     return answer
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete(
-            (isRight, failure) -> {
+            (result, failure) -> {
               if (failure != null && !(failure instanceof Refusal)) {
                 markUnavailable(failure);
               }
