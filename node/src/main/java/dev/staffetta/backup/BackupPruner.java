@@ -129,7 +129,7 @@ public final class BackupPruner {
           kept.keySet().stream().map(BackupId::text).toList(),
           Math.max(
               0,
-              versions.equals(OldVersions.NONE)
+              versions.erasedBytes() + versions.retainedBytes() == 0 && !versions.areUnlisted()
                   ? total(sizes) - remaining + shipments.expiredBytes()
                   : versions.erasedBytes() - bytesToMove),
           remaining + shipments.remainingBytes(),
@@ -168,17 +168,19 @@ public final class BackupPruner {
   }
 
   private static Optional<String> warning(OldVersions versions) {
+    String error = versions.refusal().map(" Last error: "::concat).orElse("");
     if (versions.areUnlisted()) {
       return Optional.of(
           "The bucket is versioned and still keeps the deleted objects. Allow s3:ListBucketVersions"
-              + " and s3:DeleteObjectVersion, or add a lifecycle rule for noncurrent versions.");
+              + " and s3:DeleteObjectVersion, or add a lifecycle rule for noncurrent versions."
+              + error);
     }
     return versions.retainedBytes() == 0
         ? Optional.empty()
         : Optional.of(
             ("The bucket still keeps %d bytes of deleted objects: they are under Object Lock, or"
-                    + " s3:DeleteObjectVersion is not allowed. The next prune tries again.")
-                .formatted(versions.retainedBytes()));
+                    + " s3:DeleteObjectVersion is not allowed. The next prune tries again.%s")
+                .formatted(versions.retainedBytes(), error));
   }
 
   private static long total(Map<Long, Long> sizes) {

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TakeoverWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
+  private static final String WARNING =
+      "Cannot check whether a standby has taken over; retrying: {}";
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** No standby can follow then, and requests may be billed. */
@@ -44,8 +46,8 @@ public final class TakeoverWatch implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("takeover-watch").build());
 
-  // Used only on that thread. They stay open, because a passphrase takes long to check.
-  private Optional<ObjectStorage> storage = Optional.empty();
+  // Changed only on that thread. They stay open, because a passphrase takes long to check.
+  private volatile Optional<ObjectStorage> storage = Optional.empty();
   private Optional<SiteMarks> marks = Optional.empty();
   private boolean hasWarned;
 
@@ -65,9 +67,14 @@ public final class TakeoverWatch implements AutoCloseable {
   /** Looks now, and waits briefly for the result. Blocks. */
   public void checkBriefly() {
     if (destination.settings().destination().isPresent()) {
-      CompletableFuture.runAsync(this::poll, thread)
-          .completeOnTimeout(null, START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-          .join();
+      boolean hasLooked =
+          CompletableFuture.runAsync(this::poll, thread)
+              .thenApply(done -> true)
+              .completeOnTimeout(false, START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+              .join();
+      if (!hasLooked) {
+        storage.ifPresent(slow -> LOG.warn(WARNING, slow.timedOut(START_TIMEOUT).getMessage()));
+      }
     }
   }
 
@@ -100,7 +107,7 @@ public final class TakeoverWatch implements AutoCloseable {
       hasWarned = false;
     } catch (RuntimeException e) {
       if (!hasWarned) {
-        LOG.warn("Cannot check whether a standby has taken over; retrying: {}", e.getMessage());
+        LOG.warn(WARNING, e.getMessage());
       }
       hasWarned = true;
       disconnect();

@@ -442,8 +442,7 @@ class ShipmentHistoryTest {
         cluster.backUp();
         assertThat(cluster.prune().freedBytes()).isGreaterThanOrEqualTo(shipped);
         assertThat(storage.list("changes")).isEmpty();
-        assertThat(storage.eraseOldVersions(name -> name.startsWith("changes/")).erasedBytes())
-            .isZero();
+        assertThat(storage.eraseOldVersions("changes/", name -> true).erasedBytes()).isZero();
       }
     }
   }

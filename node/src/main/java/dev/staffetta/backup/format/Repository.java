@@ -188,6 +188,7 @@ public final class Repository {
    */
   public ObjectStorage.OldVersions eraseOldVersions(Set<Long> usedPacks, Runnable onProgress) {
     return storage.eraseOldVersions(
+        "",
         name -> {
           onProgress.run();
           Matcher pack = PACK_NAME.matcher(name);

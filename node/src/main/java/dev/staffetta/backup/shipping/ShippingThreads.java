@@ -3,7 +3,6 @@ package dev.staffetta.backup.shipping;
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.backup.storage.ObjectStorage;
 import java.time.Duration;
 import java.util.List;
@@ -70,11 +69,7 @@ final class ShippingThreads implements AutoCloseable {
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException
-                        ? new BackupException(
-                            "%s has not answered within %d s"
-                                .formatted(storage, timeout.toSeconds()))
-                        : failure));
+                    failure instanceof TimeoutException ? storage.timedOut(timeout) : failure));
   }
 
   boolean isStopping() {

@@ -2,6 +2,7 @@ package dev.staffetta.backup.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -22,9 +23,11 @@ public interface ObjectStorage extends AutoCloseable {
    *
    * @param retainedBytes the size of the versions that the storage refused to erase
    * @param areUnlisted it keeps versions, but does not list them, or not which one is current
+   * @param refusal the storage's last error, if it refused to list or erase versions
    */
-  record OldVersions(long erasedBytes, long retainedBytes, boolean areUnlisted) {
-    public static final OldVersions NONE = new OldVersions(0, 0, false);
+  record OldVersions(
+      long erasedBytes, long retainedBytes, boolean areUnlisted, Optional<String> refusal) {
+    public static final OldVersions NONE = new OldVersions(0, 0, false, Optional.empty());
   }
 
   /** An object that is being written. Closing it without a commit discards it. */
@@ -89,11 +92,26 @@ public interface ObjectStorage extends AutoCloseable {
   void deleteAbandonedUploads();
 
   /**
-   * Erases the old versions of the objects whose names match the predicate, which is called for
-   * each version.
+   * Erases the old versions of the objects whose names have a prefix and match the predicate, which
+   * is called for each version.
    */
-  default OldVersions eraseOldVersions(Predicate<String> names) {
+  default OldVersions eraseOldVersions(String namePrefix, Predicate<String> names) {
     return OldVersions.NONE;
+  }
+
+  /** The last error of a request that is still being retried. Does not block. */
+  default Optional<String> pendingError() {
+    return Optional.empty();
+  }
+
+  /** The failure of a caller that has stopped waiting for a request. Does not block. */
+  default BackupException timedOut(Duration timeout) {
+    return new BackupException(
+        "%s has not answered within %d s%s"
+            .formatted(
+                this,
+                timeout.toSeconds(),
+                pendingError().map("; last error: "::concat).orElse("")));
   }
 
   default void put(String name, byte[] bytes) {

@@ -2,8 +2,11 @@ package dev.staffetta.backup.storage;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -39,6 +42,9 @@ final class S3Retries {
   /** Set from a timeout to the next success, so that cleaning up does not wait all over again. */
   private volatile boolean hasTimedOut;
 
+  /** The last failure of each request that is being repeated. */
+  private final Map<Thread, RuntimeException> pendingFailures = new ConcurrentHashMap<>();
+
   S3Retries(Duration timeout) {
     this.timeout = timeout;
   }
@@ -48,6 +54,19 @@ final class S3Retries {
    * failure, since an upload over a slow link may itself take longer.
    */
   <T> T call(Supplier<T> request) {
+    try {
+      return repeat(request);
+    } finally {
+      pendingFailures.remove(Thread.currentThread());
+    }
+  }
+
+  /** Why a request is being repeated now, if any is. */
+  Optional<RuntimeException> pendingFailure() {
+    return pendingFailures.values().stream().findAny();
+  }
+
+  private <T> T repeat(Supplier<T> request) {
     OptionalLong firstFailure = OptionalLong.empty();
     for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       try {
@@ -66,6 +85,7 @@ final class S3Retries {
           hasTimedOut = true;
           throw e;
         }
+        pendingFailures.put(Thread.currentThread(), e);
         sleep(ThreadLocalRandom.current().nextLong(pause / 2, pause));
       }
     }

@@ -226,15 +226,22 @@ final class S3Storage implements ObjectStorage {
   }
 
   @Override
-  public OldVersions eraseOldVersions(Predicate<String> names) {
+  public OldVersions eraseOldVersions(String namePrefix, Predicate<String> names) {
     try {
-      return new S3VersionEraser(client, retries, bucket)
+      return new S3VersionEraser(client, retries, bucket, isVersioned)
           .erase(
-              prefix, key -> key.startsWith(prefix) && names.test(key.substring(prefix.length())))
-          .orElse(new OldVersions(0, 0, isVersioned));
+              prefix + namePrefix,
+              key ->
+                  key.startsWith(prefix + namePrefix)
+                      && names.test(key.substring(prefix.length())));
     } catch (SdkException | UncheckedIOException e) {
       throw failure("erase old versions in", e);
     }
+  }
+
+  @Override
+  public Optional<String> pendingError() {
+    return retries.pendingFailure().map(S3Storage::reason);
   }
 
   /** A request that does not complete leaves nothing. */
@@ -251,16 +258,19 @@ final class S3Storage implements ObjectStorage {
     return SCHEME + bucket + "/" + prefix;
   }
 
+  static String reason(RuntimeException cause) {
+    return cause instanceof S3Exception refused && refused.awsErrorDetails() != null
+        ? "%s (%s, HTTP status %d)"
+            .formatted(
+                Objects.requireNonNullElse(refused.awsErrorDetails().errorMessage(), "refused"),
+                Objects.requireNonNullElse(
+                    refused.awsErrorDetails().errorCode(), "no S3 error code"),
+                refused.statusCode())
+        : String.valueOf(cause.getMessage());
+  }
+
   private BackupException failure(String action, RuntimeException cause) {
-    String reason =
-        cause instanceof S3Exception refused && refused.awsErrorDetails() != null
-            ? "%s (%s, HTTP status %d)"
-                .formatted(
-                    Objects.requireNonNullElse(refused.awsErrorDetails().errorMessage(), "refused"),
-                    Objects.requireNonNullElse(
-                        refused.awsErrorDetails().errorCode(), "no S3 error code"),
-                    refused.statusCode())
-            : String.valueOf(cause.getMessage());
+    String reason = reason(cause);
     boolean isFull = reason.contains("QuotaExceeded") || reason.endsWith("HTTP status 507)");
     String advice = isFull ? BackupException.FULL_DESTINATION_ADVICE : "";
     return new BackupException("cannot " + action + " " + this + ": " + reason + advice, cause);

@@ -38,12 +38,15 @@ final class S3VersionEraser {
   private final Multiset<String> refusals = ConcurrentHashMultiset.create();
   private final LongAdder erased = new LongAdder();
   private final LongAdder retained = new LongAdder();
+  private final boolean isVersioned;
   private boolean hasSkipped;
+  private volatile Optional<String> lastRefusal = Optional.empty();
 
   /** A version of an object, or a delete marker. */
   private record Version(String id, long sizeInBytes, boolean isLatest, boolean isMarker) {}
 
-  S3VersionEraser(S3Client client, S3Retries retries, String bucket) {
+  S3VersionEraser(S3Client client, S3Retries retries, String bucket, boolean isVersioned) {
+    this.isVersioned = isVersioned;
     this.client = client;
     this.retries = retries;
     this.bucket = bucket;
@@ -52,10 +55,8 @@ final class S3VersionEraser {
   /**
    * Erases one page behind the listing: a key's versions may span pages, and a deleted version
    * cannot serve as a cursor.
-   *
-   * @return empty if the service, or the credentials, cannot list versions
    */
-  Optional<OldVersions> erase(String prefix, Predicate<String> isErasable) {
+  OldVersions erase(String prefix, Predicate<String> isErasable) {
     Map<String, List<Version>> histories = new TreeMap<>();
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder().bucket(bucket).prefix(prefix);
@@ -65,7 +66,7 @@ final class S3VersionEraser {
         page = retries.call(() -> client.listObjectVersions(request.build()));
       } catch (S3Exception e) {
         requireRefusal(e);
-        return Optional.empty();
+        return new OldVersions(0, 0, isVersioned, Optional.of(S3Storage.reason(e)));
       }
       page.versions().stream()
           .filter(version -> version.versionId() != null && isErasable.test(version.key()))
@@ -99,7 +100,7 @@ final class S3VersionEraser {
       request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
     } while (Boolean.TRUE.equals(page.isTruncated()) && page.nextKeyMarker() != null);
     eraseAndRemove(histories);
-    return Optional.of(new OldVersions(erased.sum(), retained.sum(), hasSkipped));
+    return new OldVersions(erased.sum(), retained.sum(), hasSkipped, lastRefusal);
   }
 
   private void eraseAndRemove(Map<String, List<Version>> histories) {
@@ -154,7 +155,10 @@ final class S3VersionEraser {
     } catch (S3Exception e) {
       requireRefusal(e);
       boolean isGone = e.statusCode() == 404;
-      refusals.add(folder, isGone ? 0 : 1);
+      if (!isGone) {
+        refusals.add(folder);
+        lastRefusal = Optional.of(S3Storage.reason(e));
+      }
       return isGone;
     }
   }

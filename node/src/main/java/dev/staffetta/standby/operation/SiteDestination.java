@@ -115,14 +115,20 @@ final class SiteDestination implements AutoCloseable {
   }
 
   private <T> T call(Duration timeout, Function<Opened, T> work) {
-    Future<T> result = threads.submit(() -> attempt(work));
+    AtomicReference<ObjectStorage> used = new AtomicReference<>();
+    Future<T> result = threads.submit(() -> attempt(work, used::set));
     try {
       return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new BackupException(
           Objects.toString(e.getCause().getMessage(), e.getCause().toString()), e.getCause());
     } catch (TimeoutException e) {
-      throw new BackupException("no answer within %d seconds".formatted(timeout.toSeconds()), e);
+      throw Optional.ofNullable(used.get())
+          .map(storage -> storage.timedOut(timeout))
+          .orElseGet(
+              () ->
+                  new BackupException(
+                      "no answer within %d seconds".formatted(timeout.toSeconds()), e));
     } catch (InterruptedException e) {
       throw Blocking.interrupted(e);
     } finally {
@@ -130,8 +136,9 @@ final class SiteDestination implements AutoCloseable {
     }
   }
 
-  private <T> T attempt(Function<Opened, T> work) {
-    Opened open = Optional.ofNullable(opened.get()).orElseGet(this::open);
+  private <T> T attempt(Function<Opened, T> work, Consumer<ObjectStorage> onUse) {
+    Opened open = Optional.ofNullable(opened.get()).orElseGet(() -> open(onUse));
+    onUse.accept(open.repository().storage());
     try {
       // A directory that is not mounted looks empty, and a mark must not be written into it.
       Repository.requireExists(open.repository().storage());
@@ -145,8 +152,9 @@ final class SiteDestination implements AutoCloseable {
     }
   }
 
-  private Opened open() {
+  private Opened open(Consumer<ObjectStorage> onUse) {
     ObjectStorage storage = destination.open();
+    onUse.accept(storage);
     try {
       Repository repository = Repository.open(storage, destination.secret());
       Opened fresh = new Opened(repository, new SiteMarks(repository));

@@ -17,11 +17,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +98,50 @@ class S3StorageTest {
   }
 
   @Test
+  void aCallerThatGivesUpLearnsWhyItsRequestIsRetried() throws IOException {
+    AtomicBoolean isThrottling = new AtomicBoolean(true);
+    String error = "<Error><Code>SlowDown</Code><Message>Reduce your rate</Message></Error>";
+    withService(
+        exchange -> {
+          boolean isRefused = isThrottling.get() && exchange.getRequestMethod().equals("PUT");
+          respond(exchange, isRefused ? 503 : 200, isRefused ? error : "");
+        },
+        storage -> {
+          CompletableFuture<?> put =
+              CompletableFuture.runAsync(() -> storage.put("name", new byte[1]));
+          Awaitility.await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> storage.pendingError().isPresent());
+          storage.delete("another");
+
+          assertThat(storage.timedOut(Duration.ofSeconds(20)))
+              .hasMessageEndingWith(
+                  "within 20 s; last error: Reduce your rate (SlowDown, HTTP status 503)");
+
+          isThrottling.set(false);
+          assertThat(put).succeedsWithin(Duration.ofMinutes(1));
+          assertThat(storage.pendingError()).isEmpty();
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET", "DELETE"})
+  void aRefusalToListOrEraseVersionsIsKept(String refused) throws IOException {
+    String listing =
+        "<ListVersionsResult>%s%s</ListVersionsResult>"
+            .formatted(version("Version", "a", "2", true), version("Version", "a", "1", false));
+    String error = "<Error><Code>AccessDenied</Code><Message>WORM</Message></Error>";
+    withService(
+        exchange -> {
+          boolean isRefused = exchange.getRequestMethod().equals(refused);
+          respond(exchange, isRefused ? 403 : 200, isRefused ? error : listing);
+        },
+        storage ->
+            assertThat(storage.eraseOldVersions("", name -> true).refusal())
+                .contains("WORM (AccessDenied, HTTP status 403)"));
+  }
+
+  @Test
   void aListingContinuesWithThePageThatFailed() throws IOException {
     AtomicInteger firstPages = new AtomicInteger();
     AtomicInteger secondPages = new AtomicInteger();
@@ -144,14 +191,15 @@ class S3StorageTest {
           }
           respond(exchange, isDeletion ? 204 : 200, isDeletion ? "" : listing);
         },
-        storage -> results.add(storage.eraseOldVersions(name -> true)));
+        storage -> results.add(storage.eraseOldVersions("", name -> true)));
 
     assertThat(deletions)
         .containsExactly(
             "/bucket/deleted?versionId=1",
             "/bucket/deleted?versionId=2",
             "/bucket/replaced?versionId=1");
-    assertThat(results).containsExactly(new ObjectStorage.OldVersions(20, 0, true));
+    assertThat(results)
+        .containsExactly(new ObjectStorage.OldVersions(20, 0, true, Optional.empty()));
   }
 
   @Test
@@ -179,7 +227,7 @@ class S3StorageTest {
             respond(exchange, 200, "<ListVersionsResult>" + pages.next() + "</ListVersionsResult>");
           }
         },
-        storage -> storage.eraseOldVersions(name -> true));
+        storage -> storage.eraseOldVersions("", name -> true));
 
     assertThat(requests)
         .containsExactly(
