@@ -103,7 +103,7 @@ public final class TakeoverWatch implements AutoCloseable {
       return;
     }
     try {
-      connect().map(SiteMarks::read).ifPresent(this::stopIfTakenOver);
+      connect().map(open -> open.poll(site.state().term())).ifPresent(this::stopIfTakenOver);
       hasWarned = false;
     } catch (RuntimeException e) {
       if (!hasWarned) {

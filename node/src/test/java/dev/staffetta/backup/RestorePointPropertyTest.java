@@ -132,12 +132,13 @@ class RestorePointPropertyTest {
   private void prune() {
     long asOf =
         standbyPositions.values().stream().mapToLong(Position::getAsOfMillis).min().orElseThrow();
-    Heartbeats.write(
-        cluster.repository,
-        StandbyHeartbeat.newBuilder()
-            .setTimeMillis(cluster.now.toEpochMilli())
-            .setAsOfMillis(asOf)
-            .build());
+    new Heartbeats("")
+        .write(
+            cluster.repository,
+            StandbyHeartbeat.newBuilder()
+                .setTimeMillis(cluster.now.toEpochMilli())
+                .setAsOfMillis(asOf)
+                .build());
     cluster.prune();
   }
 

@@ -348,12 +348,13 @@ class ShipmentHistoryTest {
   void aPruneWaitsForAStandbyOnlyWhileItReports() {
     Position behind = cluster.positions().get(0);
     runForHours(5);
-    Heartbeats.write(
-        repository,
-        StandbyHeartbeat.newBuilder()
-            .setTimeMillis(cluster.now.toEpochMilli())
-            .setAsOfMillis(behind.getAsOfMillis())
-            .build());
+    new Heartbeats("")
+        .write(
+            repository,
+            StandbyHeartbeat.newBuilder()
+                .setTimeMillis(cluster.now.toEpochMilli())
+                .setAsOfMillis(behind.getAsOfMillis())
+                .build());
 
     assertThat(cluster.prune().removedShipments()).isZero();
     assertThat(catchUp(new ShipmentFeed(repository), behind)).isEqualTo(cluster.positions().get(0));
@@ -443,6 +444,35 @@ class ShipmentHistoryTest {
         assertThat(cluster.prune().freedBytes()).isGreaterThanOrEqualTo(shipped);
         assertThat(storage.list("changes")).isEmpty();
         assertThat(storage.eraseOldVersions("changes/", name -> true).erasedBytes()).isZero();
+      }
+    }
+  }
+
+  @Test
+  @Tag("release")
+  void aStandbyErasesTheOldVersionsOfItsHeartbeat() throws IOException {
+    try (SeaweedS3 s3 = new SeaweedS3(directory.resolve("s3"))) {
+      s3.createVersionedBucket("versioned", false);
+      S3Options options =
+          new S3Options(
+              Optional.of(s3.endpoint()),
+              Optional.empty(),
+              false,
+              Optional.of(s3.credentialsFile()),
+              Map.of());
+      try (ObjectStorage storage = ObjectStorage.open("s3://versioned/mail", options, directory)) {
+        repository = new ModelCluster(directory.resolve("none"), storage, 1).repository;
+        StandbyHeartbeat beat = StandbyHeartbeat.newBuilder().setCluster("b").build();
+        Heartbeats writer = new Heartbeats("b");
+        for (int i = 0; i < 90; i++) {
+          writer.write(repository, beat);
+        }
+
+        assertThat(storage.list("standbys"))
+            .singleElement()
+            .extracting(ObjectStorage.Listed::sizeInBytes)
+            .isEqualTo(storage.eraseOldVersions("standbys/", name -> true).erasedBytes());
+        assertThat(Heartbeats.readAll(repository)).containsExactly(beat);
       }
     }
   }

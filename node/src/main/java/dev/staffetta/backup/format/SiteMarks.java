@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -29,11 +30,15 @@ public final class SiteMarks {
   private static final String MARKS = "sites";
   private static final String BALLOTS = "ballots";
   private static final int MAX_ATTEMPTS = 20;
+  private static final int POLLS_PER_LISTING = 60;
 
   private final Repository repository;
 
   /** A mark never changes. */
   private final Map<String, SiteMark> cache = new ConcurrentHashMap<>();
+
+  private final AtomicLong polls = new AtomicLong();
+  private volatile Optional<SiteHistory> listed = Optional.empty();
 
   public SiteMarks(Repository repository) {
     this.repository = repository;
@@ -52,7 +57,24 @@ public final class SiteMarks {
       }
     }
     marks.sort(Comparator.comparingLong(SiteMark::getTerm));
-    return new SiteHistory(marks);
+    SiteHistory history = new SiteHistory(marks);
+    listed = Optional.of(history);
+    return history;
+  }
+
+  /**
+   * Like {@link #read}, but only asks whether the next mark exists, which costs far less than a
+   * listing. Its term follows the latest mark's, or that of the timeline which it ends (see {@link
+   * #claim}). An occasional listing finds the marks that have ended unrelated timelines.
+   *
+   * @param term that of the timeline whose end the caller must not miss
+   */
+  public SiteHistory poll(long term) {
+    return listed
+        .filter(known -> polls.incrementAndGet() % POLLS_PER_LISTING != 0)
+        .filter(known -> !exists(known.latestTerm() + 1))
+        .filter(known -> term <= known.latestTerm() || !exists(term + 1))
+        .orElseGet(this::read);
   }
 
   /**
@@ -94,6 +116,10 @@ public final class SiteMarks {
     throw new BackupException(
         "cannot write a site mark to %s, because other clusters keep trying to; try again"
             .formatted(repository.storage()));
+  }
+
+  private boolean exists(long term) {
+    return repository.storage().sizeInBytes(MARKS + "/" + term) > 0;
   }
 
   private Optional<SiteMark> read(String name) {

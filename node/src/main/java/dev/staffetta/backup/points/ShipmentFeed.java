@@ -37,8 +37,8 @@ import java.util.stream.IntStream;
  * for each partition apply what {@link #next} offers and call {@code follow} with its position,
  * until nothing is offered. A split is never offered: see {@link #nextLayout}.
  *
- * <p>While all partitions advance, a poll takes two listings and a read for each new shipment.
- * While one does not, ever rarer polls look ever further back.
+ * <p>While all partitions advance, a poll takes one listing and a read for each new shipment. While
+ * one does not, ever rarer polls look ever further back.
  */
 public final class ShipmentFeed {
   private static final int SHIPMENTS_PER_POLL = 16;
@@ -47,7 +47,8 @@ public final class ShipmentFeed {
   private static final int MAX_PENDING_ENTRIES = 64;
 
   private static final int FIRST_SWEEP_PASS = 8;
-  private static final int MAX_PASSES_BETWEEN_SWEEPS = 256;
+  private static final int FIRST_FULL_SWEEP_PASS = 256;
+  private static final int MAX_PASSES_BETWEEN_SWEEPS = 4096;
   private static final Duration ALL_TIME = Duration.ofDays(36_500);
 
   private final Repository repository;
@@ -239,6 +240,11 @@ public final class ShipmentFeed {
             .anyMatch(entry -> entry.getTo().getSplitEpoch() == one.state.getSplitEpoch());
   }
 
+  /** The time of the followed state that is furthest behind, in milliseconds since 1970. */
+  public long oldestAsOfMillis() {
+    return followed.values().stream().mapToLong(one -> one.state.getAsOfMillis()).min().orElse(0);
+  }
+
   /** A line for each damaged shipment that has been met. */
   public List<String> damage() {
     return List.copyOf(damage.values());
@@ -250,7 +256,9 @@ public final class ShipmentFeed {
   }
 
   private void beginPass() {
-    history = marks.read();
+    history =
+        marks.poll(
+            followed.values().stream().mapToLong(one -> one.state.getTerm()).max().orElse(0));
     Map<Timeline, Instant> oldest =
         new TreeMap<>(Comparator.comparingLong(Timeline::term).thenComparing(Timeline::cluster));
     int stalled = 0;
@@ -278,12 +286,17 @@ public final class ShipmentFeed {
         });
   }
 
-  /** Looks back 8, 16, 32, 64 and 128 passes into a stall, 8 times as far each time; then fully. */
+  /**
+   * Looks back 8, 16, 32, 64 and 128 passes into a stall, 8 times as far each time; then fully, at
+   * intervals that go on doubling up to a limit.
+   */
   private static Optional<Duration> lookBack(int stalledPasses) {
-    if (stalledPasses >= MAX_PASSES_BETWEEN_SWEEPS) {
-      return Optional.of(ALL_TIME).filter(all -> stalledPasses % MAX_PASSES_BETWEEN_SWEEPS == 0);
+    boolean hasDoubled = Integer.bitCount(stalledPasses) == 1;
+    if (stalledPasses >= FIRST_FULL_SWEEP_PASS) {
+      return Optional.of(ALL_TIME)
+          .filter(all -> hasDoubled || stalledPasses % MAX_PASSES_BETWEEN_SWEEPS == 0);
     }
-    return stalledPasses >= FIRST_SWEEP_PASS && Integer.bitCount(stalledPasses) == 1
+    return stalledPasses >= FIRST_SWEEP_PASS && hasDoubled
         ? Optional.of(
             Shipments.MARGIN.multipliedBy(LongMath.pow(stalledPasses / FIRST_SWEEP_PASS, 3)))
         : Optional.empty();

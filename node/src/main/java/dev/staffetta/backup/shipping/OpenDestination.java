@@ -85,7 +85,7 @@ final class OpenDestination implements AutoCloseable {
   }
 
   SiteHistory history() {
-    return marks.read();
+    return marks.poll(timeline.term());
   }
 
   /** False if the destination has been emptied, replaced or pruned since the last round. */

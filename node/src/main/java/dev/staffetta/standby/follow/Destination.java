@@ -23,11 +23,12 @@ import java.util.function.Supplier;
  * backlog delays nobody else.
  */
 final class Destination implements AutoCloseable {
-  /** How many times as often as the backups the shipments are listed. */
+  /** The backups are listed once in so many poll intervals. */
   private static final int POLLS_PER_BACKUP_LISTING = 12;
 
   private final Supplier<ObjectStorage> storages;
   private final Supplier<BackupSecret> secrets;
+  private final Duration interval;
   private final Duration pollInterval;
   private final Map<FeedKey, SharedFeed> feeds = new ConcurrentHashMap<>();
   private final Supplier<Repository> repository = Suppliers.memoize(this::open);
@@ -44,11 +45,11 @@ final class Destination implements AutoCloseable {
    */
   private record FeedKey(boolean isLive, int distance) {}
 
-  Destination(
-      Supplier<ObjectStorage> storages, Supplier<BackupSecret> secrets, Duration pollInterval) {
+  Destination(Supplier<ObjectStorage> storages, Supplier<BackupSecret> secrets, Duration interval) {
     this.storages = storages;
     this.secrets = secrets;
-    this.pollInterval = pollInterval;
+    this.interval = interval;
+    this.pollInterval = interval.dividedBy(SharedFeed.POLLS_PER_INTERVAL);
     this.newestBackup =
         Suppliers.memoize(
             () ->
@@ -72,7 +73,7 @@ final class Destination implements AutoCloseable {
     Repository opened = repository();
     return feeds.computeIfAbsent(
         new FeedKey(isLive, partition - source),
-        key -> new SharedFeed(opened, pollers, pollInterval, !isLive));
+        key -> new SharedFeed(opened, pollers, interval, !isLive));
   }
 
   /** Takes note of a partition's state, and says by how much it is behind the node's newest. */

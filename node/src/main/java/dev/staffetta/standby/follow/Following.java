@@ -44,6 +44,7 @@ public final class Following implements AutoCloseable {
   private final ProgressExchange exchange;
   private final ClusterFollower cluster;
   private final FollowerMetrics metrics;
+  private final Heartbeats writer;
   private final JobThread heartbeats = new JobThread("standby-heartbeat");
 
   /** Used only on the heartbeat's thread. */
@@ -60,6 +61,7 @@ public final class Following implements AutoCloseable {
     this.store = store;
     this.site = site;
     this.own = own;
+    this.writer = new Heartbeats(store.cluster());
     this.exchange = new ProgressExchange(system, own::progress);
     this.cluster = new ClusterFollower(store, exchange::collect);
     this.metrics = new FollowerMetrics(meters, own::progress, lagLimit);
@@ -155,8 +157,7 @@ public final class Following implements AutoCloseable {
       List<LeaderProgress> leaders = Blocking.await(exchange.collect());
       FollowerStatus status = Blocking.await(cluster.statusWith(leaders));
       recordTerm(status);
-      Heartbeats.write(
-          own.repository(), heartbeat(store.cluster(), Instant.now(), status, leaders));
+      writer.write(own.repository(), heartbeat(store.cluster(), Instant.now(), status, leaders));
       isHeartbeatFailing = false;
     } catch (RuntimeException e) {
       if (!isHeartbeatFailing && !Thread.currentThread().isInterrupted()) {

@@ -49,7 +49,7 @@ final class NewestBackup {
     long now = System.nanoTime();
     if (listedNanos.stream().noneMatch(at -> at - notBeforeNanos >= 0 && now - at < maxAgeNanos)) {
       List<BackupId> listed = repository.backups();
-      SiteHistory read = marks.read();
+      SiteHistory read = marks.poll(followed.map(Timeline::term).orElse(0L));
       if (!listed.equals(backups) || !read.equals(history)) {
         found.clear();
       }

@@ -32,9 +32,6 @@ public final class NodeFollower implements AutoCloseable {
   private static final Duration SPLIT_REQUEST_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A new shipment waits for an eighth of the primary's interval on average. */
-  private static final int POLLS_PER_INTERVAL = 4;
-
   private final Store store;
   private final Setup setup;
   private final Destination destination;
@@ -64,9 +61,7 @@ public final class NodeFollower implements AutoCloseable {
   private NodeFollower(Store store, Setup setup) {
     this.store = store;
     this.setup = setup;
-    this.destination =
-        new Destination(
-            setup.storage(), setup.secret(), setup.interval().dividedBy(POLLS_PER_INTERVAL));
+    this.destination = new Destination(setup.storage(), setup.secret(), setup.interval());
     this.pastStates = new PastStates(store, destination, setup.scratchDirectory());
     this.shared =
         new PartitionFollower.Shared(

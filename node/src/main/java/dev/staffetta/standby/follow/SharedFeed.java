@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * a partition from obeying an order.
  */
 final class SharedFeed {
+  /** While a shipment is due. It then waits for an eighth of the primary's interval on average. */
+  static final int POLLS_PER_INTERVAL = 4;
+
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
 
   /** How far before the oldest position a sweep begins. A promotion waits for it. */
@@ -31,7 +34,7 @@ final class SharedFeed {
 
   private final Executor poller;
   private final ShipmentFeed feed;
-  private final long pollIntervalNanos;
+  private final Duration interval;
   private final boolean waitsForSlowest;
 
   /** The partitions that apply the changes that they are offered, as fast as they can. */
@@ -64,14 +67,14 @@ final class SharedFeed {
       List<String> damage) {}
 
   /**
+   * @param interval the time between two shipments of a node of the primary
    * @param waitsForSlowest whether it reads on only when all takers need more. That keeps a backlog
    *     from being read twice, but lets one partition delay the others
    */
-  SharedFeed(
-      Repository repository, Executor poller, Duration pollInterval, boolean waitsForSlowest) {
+  SharedFeed(Repository repository, Executor poller, Duration interval, boolean waitsForSlowest) {
     this.feed = ShipmentFeed.ofStandby(repository);
     this.poller = poller;
-    this.pollIntervalNanos = pollInterval.toNanos();
+    this.interval = interval;
     this.waitsForSlowest = waitsForSlowest;
   }
 
@@ -167,7 +170,8 @@ final class SharedFeed {
         isInPass
             || (feed.isRewinding() && failure.isEmpty())
             || !hasPolledSince(notBeforeNanos)
-            || !hasPolledSince(now - pollIntervalNanos);
+            || !hasPolledSince(
+                now - interval.toNanos() / (isShipmentDue() ? POLLS_PER_INTERVAL : 1));
     // Those that have waited for the last poll get their offers first.
     if (!isDue
         || waiters > 0
@@ -184,6 +188,13 @@ final class SharedFeed {
     }
     poller.execute(this::poll);
     isPolling = true;
+  }
+
+  /** The primary begins its rounds at the multiples of the interval, and takes a moment for one. */
+  private boolean isShipmentDue() {
+    long millis = interval.toMillis();
+    long nextRound = (feed.oldestAsOfMillis() / millis + 1) * millis;
+    return System.currentTimeMillis() >= nextRound + millis / POLLS_PER_INTERVAL / 2;
   }
 
   private void poll() {

@@ -90,6 +90,28 @@ final class FollowerTest {
   }
 
   @Test
+  void aStandbyThatIsUpToDateListsShipmentsOncePerIntervalAndSiteMarksRarely() {
+    // No shipment is due before the standby's clock has reached that of the last one.
+    primary.shiftClock(Duration.ofSeconds(70));
+    primary.backUp();
+    primary.ship();
+    Duration interval = Duration.ofSeconds(1);
+    standby.setInterval(interval);
+    standby.startFollowing();
+    standby.assertSoonEquals(primary);
+    int settled = standby.listings("changes") + 2;
+    soon().until(() -> standby.listings("changes") >= settled);
+
+    long start = System.nanoTime();
+    int marks = standby.listings("sites");
+    int shipments = standby.listings("changes");
+    soon().until(() -> standby.listings("changes") >= shipments + 4);
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(interval.multipliedBy(2));
+    assertThat(standby.listings("sites") - marks).isLessThanOrEqualTo(1);
+  }
+
+  @Test
   @Tag("release")
   void aFirstLoadGoesOnAfterARepackWithoutFetchingItsContentsAgain() {
     IntStream.range(0, 8).forEach(i -> primary.deliverTo(0, LARGE_MESSAGE_BYTES));

@@ -4,6 +4,8 @@ import static dev.staffetta.store.StoreCluster.soon;
 import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.reflect.Reflection;
 import dev.staffetta.backup.format.BackupSecret;
 import dev.staffetta.backup.format.Repository;
@@ -36,6 +38,8 @@ final class StandbyStores implements AutoCloseable {
   private final Map<Integer, NodeFollower> followers = new ConcurrentHashMap<>();
   private final LongAdder readBytes = new LongAdder();
   private volatile Consumer<String> beforeRequest = name -> {};
+  private final Multiset<String> listings = ConcurrentHashMultiset.create();
+  private Duration interval = INTERVAL;
   private int fenceVersion;
 
   /** Opens the stores, which are neither fenced nor following yet. */
@@ -87,6 +91,16 @@ final class StandbyStores implements AutoCloseable {
   /** What the followers have read since the last call. */
   long takeReadBytes() {
     return readBytes.sumThenReset();
+  }
+
+  /** How often the followers have listed anything in a top folder. */
+  int listings(String folder) {
+    return listings.count(folder);
+  }
+
+  /** Applies to followers that start afterwards. */
+  void setInterval(Duration newInterval) {
+    interval = newInterval;
   }
 
   void setFenced(boolean isFenced) {
@@ -160,7 +174,7 @@ final class StandbyStores implements AutoCloseable {
         NodeFollower.start(
             cluster.node(node),
             new NodeFollower.Setup(
-                this::observedStorage, this::secret, INTERVAL, directory, this::splitTowards)));
+                this::observedStorage, this::secret, interval, directory, this::splitTowards)));
   }
 
   private ObjectStorage storage() {
@@ -178,6 +192,9 @@ final class StandbyStores implements AutoCloseable {
         (proxy, method, arguments) -> {
           if (arguments != null && arguments[0] instanceof String name) {
             beforeRequest.accept(name);
+            if (method.getName().startsWith("list")) {
+              listings.add(name.replaceFirst("/.*", ""));
+            }
           }
           try {
             Object result = method.invoke(storage, arguments);
