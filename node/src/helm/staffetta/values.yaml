@@ -35,11 +35,19 @@ storage:
     className: ""
 
 service:
-  # LoadBalancer or NodePort. Either keeps the clients' addresses, since traffic goes only to pods on the node where it arrives.
+  # LoadBalancer or NodePort.
   type: LoadBalancer
   annotations: {}
-  # The networks of a load balancer that sends PROXY protocol headers, such as ["10.0.0.0/24"].
+  # The networks from which PROXY protocol headers reach the pods, such as ["10.0.0.0/24"]: the load balancer's, and with
+  # the policy Cluster those of the Kubernetes nodes.
   proxies: []
+  # Local or Cluster. Empty: Local, which keeps the clients' addresses, or Cluster if there are proxies.
+  externalTrafficPolicy: ""
+
+# How long a pod goes on serving before it stops. The load balancer's health check must notice within this time.
+preStopSeconds: 35
+# The time until Kubernetes kills a pod, including preStopSeconds.
+terminationGracePeriodSeconds: 90
 
 # A Secret of type kubernetes.io/tls with the certificate for hostName. Renewals need no restart. Empty: self-signed
 # certificates, unless 'settings' turns ACME on.

@@ -5,6 +5,12 @@
 {{- fail "a pod is not ready, so a rolling update could cost a quorum; wait, or set updateStrategy=OnDelete and run rolling-update" }}
 {{- end }}
 {{- end }}
+{{- /* With --reuse-values, an installation from an earlier chart lacks these. */}}
+{{- $preStop := .Values.preStopSeconds | default 35 | int }}
+{{- $grace := .Values.terminationGracePeriodSeconds | default 90 | int }}
+{{- if lt $grace (add $preStop 30) }}
+{{- fail "terminationGracePeriodSeconds must be at least preStopSeconds + 30, so that a node can shut down" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -29,7 +35,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: {{ $grace }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -98,7 +104,7 @@ spec:
           lifecycle:
             # Until the load balancer has stopped sending new clients.
             preStop:
-              exec: {command: [sleep, "10"]}
+              exec: {command: [sleep, "{{ $preStop }}"]}
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false
