@@ -52,7 +52,7 @@
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}</directory>
-                  <includes><include>staffetta/lib/*</include><include>*/staffetta.cdx.json</include></includes>
+                  <includes><include>staffetta/lib/*</include><include>staffetta/licenses/**</include><include>*/staffetta.cdx.json</include></includes>
                 </fileset>
               </filesets>
             </configuration>
@@ -231,7 +231,7 @@
                     </data>
                     <data>
                       <type>directory</type><src>${project.build.directory}/staffetta</src>
-                      <includes>README.md,CONTRIBUTING.md,SECURITY.md,LICENSE,THIRD-PARTY-NOTICES.md,docs/**/*.md,docs/images/*</includes>
+                      <includes>README.md,CONTRIBUTING.md,SECURITY.md,LICENSE,THIRD-PARTY-NOTICES.md,licenses/**,docs/**/*.md,docs/images/*</includes>
                       <mapper><type>perm</type><prefix>/usr/share/doc/staffetta</prefix><filemode>644</filemode></mapper>
                     </data>
                     <data>

@@ -32,12 +32,28 @@
       <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include>
         <include>LICENSE</include><include>THIRD-PARTY-NOTICES.md</include><include>docs/**</include></includes>
     </fileSet>
+    <fileSet>
+      <!-- The licence texts that the jars lack, as GROUP/ARTIFACT. -->
+      <directory>src/licenses</directory><outputDirectory>licenses</outputDirectory>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>true</useProjectArtifact>
       <scope>runtime</scope>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>licenses/${artifact.groupId}/${artifact.artifactId}</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes><include>**/*LICENSE*</include><include>**/NOTICE*</include><include>**/COPYING*</include></includes>
+        <excludes><exclude>**/*.class</exclude></excludes>
+      </unpackOptions>
     </dependencySet>
   </dependencySets>
 </component>

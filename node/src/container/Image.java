@@ -93,6 +93,9 @@ final class Image {
     }
     return layer
         .addEntryRecursive(built.resolve("conf"), HOME.resolve("conf"))
+        .addEntryRecursive(built.resolve("licenses"), HOME.resolve("licenses"))
+        .addEntry(built.resolve("LICENSE"), HOME.resolve("LICENSE"))
+        .addEntry(built.resolve("THIRD-PARTY-NOTICES.md"), HOME.resolve("THIRD-PARTY-NOTICES.md"))
         .addEntry(launcher, HOME.resolve("bin/staffetta"), PROGRAM)
         .addEntry(here.resolve("staffetta"), AbsoluteUnixPath.get(COMMAND), PROGRAM)
         .addEntry(here.resolve("healthy"), HOME.resolve("bin/healthy"), PROGRAM)
