@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Backs off after failures, from five minutes to a day. The failures are stored, because the CA
+ * Backs off after failures, from two minutes to a day. The failures are stored, because the CA
  * counts them too, and a restart or failover must not reset the delay.
  */
 final class AcmeFailureLimiter {
   /** By consecutive failures. Let's Encrypt allows five an hour, and asks for one a day at last. */
   private static final List<Duration> DELAYS =
       List.of(
-          Duration.ofMinutes(5),
+          Duration.ofMinutes(2),
           Duration.ofMinutes(20),
           Duration.ofHours(1),
           Duration.ofHours(4),

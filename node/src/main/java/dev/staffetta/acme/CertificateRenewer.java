@@ -251,11 +251,7 @@ final class CertificateRenewer {
     }
     log.info("requesting a certificate for {}", String.join(", ", names));
     AcmeClient.IssuedCertificate issued = acmeClient.issue(names, current.map(Stored::text), keys);
-    if (!isResponsible.getAsBoolean()) {
-      // The successor resumes the order, unless it has replaced the key meanwhile.
-      throw new ClusterUnavailableException(
-          new IOException("this node no longer orders certificates"));
-    }
+    requireResponsible();
     certificateStore.write(AcmeEntryNames.CERTIFICATE + firstName, issued.text());
     acmeClient.close(issued);
     failureLimiter.reset(firstName);
@@ -272,6 +268,7 @@ final class CertificateRenewer {
 
   private Failures recordFailure(List<String> names, Instant now, Exception failure)
       throws IOException, InterruptedException {
+    requireResponsible();
     Optional<Instant> retryAfter =
         failure instanceof AcmeRateLimitedException limited
             ? limited.getRetryAfter()
@@ -283,6 +280,17 @@ final class CertificateRenewer {
             : failure.getMessage();
     log.warn("ACME request for {} failed: {}", String.join(", ", names), error);
     return failureLimiter.recordFailure(names.get(0), now, retryAfter, error);
+  }
+
+  /**
+   * The successor resumes the order. A late failure must not delay it, and a late certificate must
+   * not undo its replacement of the key.
+   */
+  private void requireResponsible() throws ClusterUnavailableException {
+    if (!isResponsible.getAsBoolean()) {
+      throw new ClusterUnavailableException(
+          new IOException("this node no longer orders certificates"));
+    }
   }
 
   private static AcmeCertificate state(

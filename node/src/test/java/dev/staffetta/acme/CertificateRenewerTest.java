@@ -64,6 +64,8 @@ class CertificateRenewerTest {
 
   private volatile List<PublishedTlsa> tlsa = List.of();
 
+  private volatile boolean isResponsible = true;
+
   private Pebble pebble;
 
   @BeforeEach
@@ -144,7 +146,7 @@ class CertificateRenewerTest {
         store(all, kept),
         () -> CompletableFuture.completedStage(List.of(names)),
         () -> CompletableFuture.completedStage(tlsa),
-        () -> true,
+        () -> isResponsible,
         clock);
   }
 
@@ -384,6 +386,23 @@ class CertificateRenewerTest {
       authority.breakDown("none");
       control(authority, all).retry(Optional.empty());
       keeper(authority, all, Runnable::run, () -> start.plus(Duration.ofHours(80))).renewIfNeeded();
+      assertThat(certificate(all)).isNotNull();
+    }
+  }
+
+  @Test
+  void aFormerLeadersFailureDoesNotDelayItsSuccessor() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      authority.onStep(
+          () -> {
+            isResponsible = authority.count("/order-plz", 201) == 0;
+            return isResponsible;
+          });
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      authority.onStep(() -> true);
+      isResponsible = true;
+      keeper(authority, all, Runnable::run).renewIfNeeded();
       assertThat(certificate(all)).isNotNull();
     }
   }
