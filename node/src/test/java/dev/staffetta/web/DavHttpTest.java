@@ -298,11 +298,12 @@ final class DavHttpTest {
   @Tag("release")
   void unreadResponsesAreEvictedAndOtherAccountsAreServed() throws Exception {
     String large = card("large", "NOTE:" + "x".repeat(8_000_000));
-    String multiget = DavClient.withPrefixes(Cards.multiget(List.of("0", "1")));
+    // More than the 16 MiB that an HTTP/2 client buffers without reading.
+    String multiget = DavClient.withPrefixes(Cards.multiget(List.of("0", "1", "2")));
     DavClient reader = server.newUser("reader");
 
     DavClient idle = server.newUser("idle");
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 3; i++) {
       for (DavClient client : List.of(idle, reader)) {
         client.put(client.addressBook() + i, large.replace("UID:large", "UID:" + i)).expect(201);
       }
@@ -321,12 +322,12 @@ final class DavHttpTest {
                         .build(),
                     HttpResponse.BodyHandlers.ofInputStream()));
       }
-      assertThat(reader.report(reader.addressBook(), multiget).hrefs()).hasSize(2);
+      assertThat(reader.report(reader.addressBook(), multiget).hrefs()).hasSize(3);
       int aborted = 0;
       for (HttpResponse<InputStream> response : unread) {
         try (InputStream body = response.body()) {
           long size = body.transferTo(OutputStream.nullOutputStream());
-          assertThat(response.statusCode()).isEqualTo(size > 2 * 8_000_000 ? 207 : 503);
+          assertThat(response.statusCode()).isEqualTo(size > 3 * 8_000_000 ? 207 : 503);
         } catch (IOException evicted) {
           aborted++;
         }

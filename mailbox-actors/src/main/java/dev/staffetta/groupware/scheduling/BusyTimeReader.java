@@ -11,9 +11,12 @@ import dev.staffetta.ical.WorkBudget;
 import dev.staffetta.ical.itip.CalendarAddress;
 import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.ical.itip.RoomOccupancy;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.groupware.CollectionInfo;
+import dev.staffetta.ports.groupware.GroupwareLimits;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.ObjectInfo;
 import dev.staffetta.ports.groupware.Selection;
@@ -95,17 +98,29 @@ final class BusyTimeReader {
   private CompletionStage<Void> addListed(CollectionInfo calendar, List<ObjectInfo> events) {
     List<CalendarObject> summaries = new ArrayList<>();
     List<String> unread = new ArrayList<>();
+    long largestBytes = 0;
     for (ObjectInfo event : events) {
       ByteString summary = event.index().summary();
       if (summary.isEmpty()) {
         budget.charge(event.sizeInBytes());
         unread.add(event.name());
+        largestBytes = Math.max(largestBytes, event.sizeInBytes());
       } else {
         budget.charge(summary.size());
         parseUnlessMasked(event, summary).ifPresent(summaries::add);
       }
     }
-    return add(calendar, summaries).thenCompose(done -> addBodies(calendar, unread));
+    MemoryBudget memory = MemoryBudget.node();
+    // The request that asks may itself hold half of the budget.
+    long bytes = Math.min(GroupwareLimits.memoryToParse(largestBytes), memory.limitInBytes() / 3);
+    return add(calendar, summaries)
+        .thenCompose(
+            done ->
+                memory.run(
+                    MemoryUse.CONTACTS,
+                    account.key(),
+                    bytes,
+                    reserved -> addBodies(calendar, unread)));
   }
 
   private CompletionStage<Void> addBodies(CollectionInfo calendar, List<String> names) {

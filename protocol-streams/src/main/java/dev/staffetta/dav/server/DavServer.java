@@ -21,6 +21,8 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.groupware.CollectionKind;
+import dev.staffetta.ports.groupware.GroupwareLimits;
+import dev.staffetta.ports.groupware.GroupwareStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -52,9 +54,11 @@ public final class DavServer {
 
   private final DavPorts ports;
   private final List<DavExtension> extensions;
+  private final GroupwareStore.Room room;
 
   public DavServer(DavPorts ports, List<DavExtension> extensions) {
     this.ports = ports;
+    this.room = GroupwareStore.Room.UNLIMITED;
     this.extensions =
         Stream.concat(Stream.of(new WebDav(), new AccessControl()), extensions.stream()).toList();
   }
@@ -62,6 +66,7 @@ public final class DavServer {
   private DavServer(DavServer shared, AuthorityGuard guard, RequestMemory memory) {
     this.ports = shared.ports.guardedBy(guard, memory);
     this.extensions = shared.extensions;
+    this.room = memory::reserve;
   }
 
   /** The server for one request of a login, which works only while that holds. */
@@ -139,7 +144,17 @@ public final class DavServer {
         .thenCompose(
             target ->
                 IfHeader.check(context, target)
-                    .thenComposeAsync(holds -> dispatch(context, target), ports.executor()));
+                    .thenCompose(holds -> reserveForChange(context, target))
+                    .thenComposeAsync(reserved -> dispatch(context, target), ports.executor()));
+  }
+
+  /** Scheduling reads and parses the event that a change replaces. */
+  private CompletionStage<Void> reserveForChange(DavContext context, Target target) {
+    return target
+        .member()
+        .filter(member -> Set.of("PUT", "DELETE", "MOVE").contains(context.request().method()))
+        .map(member -> room.reserve(GroupwareLimits.memoryToParse(member.info().sizeInBytes())))
+        .orElseGet(Stages::done);
   }
 
   private static CompletionStage<DavResponse> dispatch(DavContext context, Target target) {

@@ -10,6 +10,9 @@ import org.apache.pekko.util.ByteString;
 
 /** Opens and reads the email blobs that a client may refer to: emails and their parts. */
 public final class EmailBlobReader {
+  /** The bytes, and the text, Base64 or card that are made of them. */
+  private static final int COPIES = 8;
+
   private EmailBlobReader() {}
 
   /** Opens a blob; empty if there is none with this id. */
@@ -26,6 +29,14 @@ public final class EmailBlobReader {
     if (blob.size().orElse(0L) > maxBytes) {
       return CompletableFuture.completedStage(Optional.empty());
     }
+    return context
+        .memory()
+        .reserve(COPIES * blob.size().orElse(maxBytes))
+        .thenCompose(reserved -> collect(context, blob, maxBytes));
+  }
+
+  private static CompletionStage<Optional<ByteString>> collect(
+      JmapCallContext context, EmailBlob.OpenBlob blob, long maxBytes) {
     // The decoded size may be unknown until the blob is read, so count while reading.
     return blob.bytes()
         .statefulMap(

@@ -10,6 +10,7 @@ import dev.staffetta.jmap.SetErrorException;
 import dev.staffetta.jmap.mail.ComposedMessage.Blob;
 import dev.staffetta.jmap.mail.ComposedMessage.Segment;
 import dev.staffetta.jmap.mail.ComposedMessage.Text;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.mime.MimeLimits;
 import dev.staffetta.model.ContentId;
 import java.nio.ByteBuffer;
@@ -88,6 +89,7 @@ final class EmailComposer {
   private final IdentityHashMap<JsonNode, String> propertyPaths = new IdentityHashMap<>();
 
   private final long maxLength;
+  private final RequestMemory memory;
   private int boundaryCount;
   private int partCount;
   private long totalLength;
@@ -99,7 +101,14 @@ final class EmailComposer {
    * @param domain the domain of the generated Message-ID
    * @param maxLength the limit on characters in body values and field names, counting each use
    */
-  EmailComposer(ObjectNode email, ContentId id, Instant now, String domain, long maxLength) {
+  EmailComposer(
+      ObjectNode email,
+      ContentId id,
+      Instant now,
+      String domain,
+      long maxLength,
+      RequestMemory memory) {
+    this.memory = memory;
     this.maxLength = maxLength;
     this.email = email;
     this.id = id;
@@ -166,6 +175,8 @@ final class EmailComposer {
     if (composed.isEmpty() && !isOfPart) {
       omittedFields.add(fieldName);
     }
+    // The header grows by doubling, and is copied twice.
+    memory.require(3L * (to.length() + composed.length()));
     to.append(composed);
   }
 
@@ -399,6 +410,7 @@ final class EmailComposer {
     }
     reserve(value.length());
     byte[] bytes = withCrLf(value);
+    memory.add(bytes.length * 7L / 5);
     boolean isPlain = isPlain(bytes);
     boolean isAscii = value.chars().allMatch(c -> c < 0x80);
     partHeader.append("Content-Type: ").append(type.without("charset"));

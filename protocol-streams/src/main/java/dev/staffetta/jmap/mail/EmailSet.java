@@ -164,7 +164,8 @@ final class EmailSet implements JmapMethod {
                 ContentId.random(),
                 now,
                 context.account().domain(),
-                context.settings().maxRequestSizeInBytes())
+                context.settings().maxRequestSizeInBytes(),
+                context.memory())
             .compose();
     return composed
         .bytes(context)

@@ -213,9 +213,12 @@ public final class JmapProcessor {
                           && before.sizeInBytes + size > settings.maxResponseSizeInBytes()) {
                         throw responseTooLarge();
                       }
-                      long uncounted =
-                          JsonSizeEstimator.heapOf(result.arguments())
-                              - (requestMemory.usedBytes() - usedBefore);
+                      // An echo shares the tree of its request.
+                      long heap =
+                          result.arguments().equals(call.arguments())
+                              ? 0
+                              : JsonSizeEstimator.heapOf(result.arguments());
+                      long uncounted = heap - (requestMemory.usedBytes() - usedBefore);
                       if (isMutating(call)) {
                         requestMemory.addUnconditionally(uncounted);
                       } else {
