@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  * thousand calls.
  */
 final class Workload {
-  private static final String DOMAIN = "warm-up.example";
+  static final String DOMAIN = "warm-up.example";
   private static final String USER = "user@" + DOMAIN;
   private static final String FOLDER = "Projects";
   private static final String PASSWORD = "only-in-this-process";
