@@ -8,6 +8,7 @@ import dev.staffetta.admin.ApiClient;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.web.WebClient;
+import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -74,6 +75,7 @@ final class SmallHeapNode implements AutoCloseable {
   private final ServerProcess server;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final int sievePort = FreePorts.take(1).get(0);
   private final AtomicInteger domains = new AtomicInteger();
 
   /** Replaced at each start, by the thread that runs the tests. */
@@ -82,6 +84,7 @@ final class SmallHeapNode implements AutoCloseable {
   SmallHeapNode() throws IOException {
     directory = Files.createTempDirectory("small-heap-node");
     server = new ServerProcess(directory, "-Xmx256m -XX:TieredStopAtLevel=1");
+    server.configure("staffetta.listeners.sieve.port = " + sievePort);
   }
 
   private void startIfDown() throws Exception {
@@ -94,6 +97,10 @@ final class SmallHeapNode implements AutoCloseable {
 
   ServerProcess server() {
     return server;
+  }
+
+  int sievePort() {
+    return sievePort;
   }
 
   /** A client with the operator's token. */

@@ -8,6 +8,7 @@ import dev.staffetta.imap.framing.ImapFramer;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.imap.session.ImapEnvironment;
 import dev.staffetta.imap.session.ImapSession;
+import dev.staffetta.imap.session.ImapSessionWeight;
 import dev.staffetta.imap.session.ImapState;
 import dev.staffetta.imap.session.ImapStepBuilder;
 import dev.staffetta.imap.session.SelectedMailboxEvent;
@@ -83,6 +84,26 @@ public final class ImapProtocol
   @Override
   public SessionInput<ImapStepBuilder> loggedOut(LogoutReason reason) {
     return ImapSession.loggedOut(reason);
+  }
+
+  @Override
+  public Optional<String> outOfMemoryReply() {
+    return Optional.of("* BYE [UNAVAILABLE] The server is short of memory, try again later");
+  }
+
+  @Override
+  public long commandBytes(ImapState state, ImapFrame frame) {
+    return ImapSessionWeight.ofFrame(state, frame);
+  }
+
+  @Override
+  public boolean isWithinCommand(ImapState state) {
+    return ImapSessionWeight.isWithinCommand(state);
+  }
+
+  @Override
+  public long stateBytes(ImapState state) {
+    return ImapSessionWeight.ofState(state);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.staffetta.imap;
 
+import com.google.common.math.LongMath;
 import dev.staffetta.imap.acl.SelectionGuard;
 import dev.staffetta.imap.fetch.FetchItem;
 import dev.staffetta.imap.fetch.FetchRenderer;
@@ -12,19 +13,17 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.wire.ReadAhead;
 import dev.staffetta.wire.SessionOutput;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.apache.pekko.util.ByteStringBuilder;
 
 /** Converts replies into the output that the connection sends. */
 final class ImapReplyRenderer {
-  /** Response lines are sent in batches of about this size. */
-  private static final int LINE_BATCH_BYTES = 16 * 1024;
+  /** A few octets of a message can become an address or a body part in its description. */
+  private static final int STRUCTURE_BYTES_PER_OCTET = 16;
 
   private static final int BYTES_PER_ROW = 64;
 
@@ -46,8 +45,7 @@ final class ImapReplyRenderer {
       return new SessionOutput.Bytes(text.bytes());
     }
     if (reply instanceof ImapReply.Lines lines) {
-      return new SessionOutput.Streamed(
-          Source.fromIterator(() -> batchLines(lines.lines().iterator())));
+      return new SessionOutput.Streamed(Source.from(ImapReply.Lines.batches(lines.lines())));
     }
     if (reply instanceof ImapReply.LoadedLines lines) {
       return new SessionOutput.Streamed(lines.lines().map(this::requireReadable));
@@ -125,11 +123,14 @@ final class ImapReplyRenderer {
     if (count == 0 || request.items().stream().allMatch(FetchItem::isFromTable)) {
       return CompletableFuture.completedFuture(count * BYTES_PER_ROW);
     }
-    if (request.items().stream().allMatch(item -> item.contentSelector().isEmpty())) {
-      return CompletableFuture.completedFuture(count * ReadAhead.SMALL_BYTES);
-    }
+    long copies =
+        request.items().stream()
+            .filter(item -> !item.isFromTable())
+            .mapToLong(item -> item.contentSelector().isPresent() ? 1 : STRUCTURE_BYTES_PER_OCTET)
+            .sum();
     return count == 1
         ? messageSize(request.table(), request.sequenceNumbers().get(0))
+            .thenApply(size -> LongMath.saturatedMultiply(copies, size))
         : CompletableFuture.completedFuture(Long.MAX_VALUE);
   }
 
@@ -149,26 +150,5 @@ final class ImapReplyRenderer {
       throw new Refusal(Refusal.Code.NOPERM, "the mailbox may not be read any more");
     }
     return response;
-  }
-
-  private static Iterator<ByteString> batchLines(Iterator<ByteString> lines) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return lines.hasNext();
-      }
-
-      @Override
-      public ByteString next() {
-        ByteStringBuilder batch = ByteString.createBuilder();
-        int size = 0;
-        while (lines.hasNext() && size < LINE_BATCH_BYTES) {
-          ByteString line = lines.next();
-          batch.append(line);
-          size += line.size();
-        }
-        return batch.result();
-      }
-    };
   }
 }

@@ -1,5 +1,6 @@
 package dev.staffetta.imap;
 
+import dev.staffetta.model.Message;
 import dev.staffetta.model.MessageTable;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -89,7 +90,11 @@ public final class MessageBatcher implements Iterator<List<Integer>> {
     for (long totalBytes = 0; hasNext() && totalBytes < maxBatchBytes; ) {
       int number = sequenceNumbers.nextInt();
       batch.add(number);
-      totalBytes += MESSAGE_OVERHEAD_BYTES + readCost.applyAsLong(table.get(number).size());
+      Message message = table.get(number);
+      totalBytes += MESSAGE_OVERHEAD_BYTES + readCost.applyAsLong(message.size());
+      for (String keyword : message.keywords().names()) {
+        totalBytes += keyword.length();
+      }
     }
     return batch;
   }

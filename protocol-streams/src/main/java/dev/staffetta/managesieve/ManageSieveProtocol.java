@@ -2,6 +2,7 @@ package dev.staffetta.managesieve;
 
 import dev.staffetta.config.ImapSettings;
 import dev.staffetta.model.LogoutReason;
+import dev.staffetta.model.SieveScripts;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.SieveScriptStore;
@@ -21,6 +22,8 @@ public final class ManageSieveProtocol
         ManageSieveFrame,
         SessionOutput,
         ManageSieveEnvironment> {
+  private static final long COMPILED_BYTES_PER_OCTET = 32;
+
   private final ImapSettings settings;
   private final Accounts accounts;
   private final SieveScriptStore scripts;
@@ -80,6 +83,19 @@ public final class ManageSieveProtocol
   @Override
   public boolean readsDuringEffects(ManageSieveState state) {
     return false;
+  }
+
+  @Override
+  public Optional<String> outOfMemoryReply() {
+    return Optional.of("BYE (TRYLATER) \"the server is short of memory\"");
+  }
+
+  /** A command may compile its text, and reads, changes and writes all of the account's scripts. */
+  @Override
+  public long commandBytes(ManageSieveState state, ManageSieveFrame frame) {
+    return state.login().isPresent() && frame instanceof ManageSieveFrame.Complete command
+        ? COMPILED_BYTES_PER_OCTET * command.bytes().size() + 3L * SieveScripts.MAX_TOTAL_OCTETS
+        : 0;
   }
 
   @Override

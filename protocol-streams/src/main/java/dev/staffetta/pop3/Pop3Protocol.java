@@ -108,6 +108,11 @@ public final class Pop3Protocol
   }
 
   @Override
+  public Optional<String> outOfMemoryReply() {
+    return Optional.of("-ERR [SYS/TEMP] the server is short of memory, try again later");
+  }
+
+  @Override
   public SessionOutput render(Pop3Reply reply) {
     return reply.accept(renderer);
   }

@@ -1,5 +1,6 @@
 package dev.staffetta.wire;
 
+import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.wire.socket.TcpConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,13 +47,16 @@ public record ConnectionFlow(
    */
   public <S, F, I, R, E> Flow<ByteString, ByteString, RunningSession> session(
       ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
+    ConnectionMemory memory =
+        new ConnectionMemory(
+            MemoryBudget.node(), connection, protocol.outOfMemoryReply().isPresent());
     BidiFlow<SessionOutput, ByteString, ByteString, F, TlsStage.NetworkEnd> network =
-        BidiFlow.fromGraph(new FramingStage<>(connection, protocol.framer()))
+        BidiFlow.fromGraph(new FramingStage<>(connection, protocol.framer(), memory))
             .atop(networkEnd(connection), Keep.right());
     return network
         .reversed()
         .join(
-            Flow.fromGraph(new SessionStage<>(connection, protocol)),
+            Flow.fromGraph(new SessionStage<>(connection, protocol, memory)),
             (end, session) -> {
               session.mustEnd().thenRun(end.abortSoon());
               return running(end, session);

@@ -31,11 +31,13 @@ public record ConnectionLogin(AccountId account, Authority authority, Runnable e
     return accounts
         .authenticate(credentials, client, session::end, session::isClosed)
         .thenApply(
-            authenticated ->
-                new ConnectionLogin(
-                    authenticated.account(),
-                    authenticated.authority(),
-                    session.hold(authenticated.left())));
+            authenticated -> {
+              session.setAccount(authenticated.account());
+              return new ConnectionLogin(
+                  authenticated.account(),
+                  authenticated.authority(),
+                  session.hold(authenticated.left()));
+            });
   }
 
   /** Returns a login that holds one more resource, which is released first. */

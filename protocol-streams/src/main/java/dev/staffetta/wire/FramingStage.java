@@ -34,6 +34,7 @@ final class FramingStage<F>
 
   private final ConnectionInfo connection;
   private final Framer<F> framer;
+  private final ConnectionMemory memory;
 
   private final Inlet<SessionOutput> sessionIn = Inlet.create("FramingStage.sessionIn");
   private final Outlet<SessionOutput> networkOut = Outlet.create("FramingStage.networkOut");
@@ -41,7 +42,8 @@ final class FramingStage<F>
   private final Outlet<F> framesOut = Outlet.create("FramingStage.framesOut");
 
   /** Creates the stage for one connection, taking ownership of its framer. */
-  FramingStage(ConnectionInfo connection, Framer<F> framer) {
+  FramingStage(ConnectionInfo connection, Framer<F> framer, ConnectionMemory memory) {
+    this.memory = memory;
     this.connection = connection;
     this.framer = framer;
   }
@@ -70,8 +72,6 @@ final class FramingStage<F>
 
     /** Session output that arrived while the network had no demand. */
     private Optional<SessionOutput> pendingOutput = Optional.empty();
-
-    private final BufferCharge inputCharge = new BufferCharge();
 
     /** The input since the last reply, which the framer or the session may still hold. */
     private int unansweredBytes;
@@ -141,7 +141,7 @@ final class FramingStage<F>
 
     @Override
     public void postStop() {
-      inputCharge.set(0);
+      memory.setInput(0);
       compression.ifPresent(DeflateCodec::close);
     }
 
@@ -230,7 +230,11 @@ final class FramingStage<F>
       try {
         action.run();
         pushFrameIfDemanded();
-        inputCharge.set(Math.max(unansweredBytes, framer.bufferSizeInBytes()));
+        memory.setInput(Math.max(unansweredBytes, framer.bufferSizeInBytes()));
+        if (memory.isRefused()) {
+          // Wakes the session, which sends its last reply.
+          complete(framesOut);
+        }
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
         LOG.error("{}: internal error in the framer {}", connection.id(), framer.getClass(), bug);
         failStage(new ConnectionAbortedException("internal error in the framer"));

@@ -5,6 +5,7 @@ import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -19,6 +20,9 @@ public final class ReadAhead {
 
   /** About the most that a download of any size holds, unless it says otherwise. */
   public static final long MAX_BYTES = 768 * 1024;
+
+  /** The chunks that are being written and sent, with their buffers' spare room. */
+  private static final long CHUNKS_IN_FLIGHT = 6;
 
   private ReadAhead() {}
 
@@ -41,7 +45,7 @@ public final class ReadAhead {
             now -> MemoryBudget.node().reserve(MemoryUse.BUFFERS, account.key(), bytes));
     // Nothing is reserved for a reply that is never sent.
     Source<ByteString, NotUsed> afterReserving =
-        Source.completionStage(reserved).flatMapConcat(held -> download);
+        Source.completionStage(reserved).flatMapConcat(held -> growing(held, download));
     return afterReserving.watchTermination(
         (nothing, done) -> {
           start.complete(null);
@@ -50,6 +54,21 @@ public final class ReadAhead {
                 var unused = reserved.thenAccept(Reservation::close);
               });
           return nothing;
+        });
+  }
+
+  /**
+   * A response that cannot be split, such as a large BODYSTRUCTURE, needs more than was reserved.
+   */
+  private static Source<ByteString, NotUsed> growing(
+      Reservation held, Source<ByteString, NotUsed> download) {
+    AtomicLong largest = new AtomicLong();
+    return download.map(
+        chunk -> {
+          if (chunk.size() > Math.max(MAX_BYTES / 2, largest.get())) {
+            held.grow(CHUNKS_IN_FLIGHT * (chunk.size() - largest.getAndSet(chunk.size())));
+          }
+          return chunk;
         });
   }
 }

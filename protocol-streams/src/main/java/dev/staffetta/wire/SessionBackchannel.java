@@ -1,5 +1,6 @@
 package dev.staffetta.wire;
 
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.ports.AuthorityGuard;
 import java.time.Duration;
@@ -32,6 +33,7 @@ public final class SessionBackchannel<I> {
   private boolean isClosed;
 
   private volatile Optional<AuthorityGuard> guard = Optional.empty();
+  private volatile Optional<AccountId> account = Optional.empty();
 
   /**
    * @param eventSink receives inputs that are not the result of an effect
@@ -74,6 +76,15 @@ public final class SessionBackchannel<I> {
     return new CompletableFuture<Done>()
         .completeOnTimeout(Done.done(), time.toMillis(), TimeUnit.MILLISECONDS)
         .applyToEither(closeRequested, Function.identity());
+  }
+
+  void setAccount(AccountId loggedIn) {
+    account = Optional.of(loggedIn);
+  }
+
+  /** The account that has logged in last. */
+  Optional<AccountId> account() {
+    return account;
   }
 
   /** Ends all pauses, including later ones. */

@@ -51,6 +51,32 @@ public interface SessionProtocol<S, F, I, R, E> {
     return shutdown();
   }
 
+  /**
+   * The temporary error with which the connection is closed if the memory budget has no room for
+   * its input, state or replies. Empty if it is never closed for that.
+   */
+  default Optional<String> outOfMemoryReply() {
+    return Optional.empty();
+  }
+
+  /**
+   * The heap that a frame adds to its command. It is reserved before the frame is parsed, until the
+   * command has been answered.
+   */
+  default long commandBytes(S state, F frame) {
+    return 0;
+  }
+
+  /** Whether the next frame continues a command. */
+  default boolean isWithinCommand(S state) {
+    return false;
+  }
+
+  /** The heap that a state holds beyond that of an idle session. */
+  default long stateBytes(S state) {
+    return 0;
+  }
+
   /** The client's inactivity timeout in this state. */
   Duration timeout(S state);
 

@@ -35,10 +35,13 @@ final class SessionStage<S, F, I, R, E>
 
   private final ConnectionInfo connection;
   private final SessionProtocol<S, F, I, R, E> protocol;
+  private final ConnectionMemory memory;
   private final Inlet<F> frames = Inlet.create("SessionStage.frames");
   private final Outlet<SessionOutput> outgoing = Outlet.create("SessionStage.outgoing");
 
-  SessionStage(ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol) {
+  SessionStage(
+      ConnectionInfo connection, SessionProtocol<S, F, I, R, E> protocol, ConnectionMemory memory) {
+    this.memory = memory;
     this.connection = connection;
     this.protocol = protocol;
   }
@@ -51,7 +54,7 @@ final class SessionStage<S, F, I, R, E>
   @Override
   public Pair<GraphStageLogic, Control> createLogicAndMaterializedValuePair(Attributes attributes) {
     SessionStageLogic<S, F, I, R, E> logic =
-        new SessionStageLogic<>(FlowShape.of(frames, outgoing), connection, protocol);
+        new SessionStageLogic<>(FlowShape.of(frames, outgoing), connection, protocol, memory);
     return Pair.create(logic, logic.control());
   }
 }

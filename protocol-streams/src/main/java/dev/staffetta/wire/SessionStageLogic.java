@@ -32,6 +32,9 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   /** Consecutive small replies are sent together, up to this size. */
   private static final int BATCH_IN_BYTES = 16 * 1024;
 
+  /** The heap of a queued reply, without its bytes. */
+  private static final int REPLY_OVERHEAD_BYTES = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger(SessionStage.class);
   private static final String IDLE_TIMER = "quiet";
 
@@ -40,6 +43,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   private final ConnectionInfo connection;
   private final SessionProtocol<S, F, I, R, E> protocol;
+  private final ConnectionMemory memory;
   private final Inlet<F> frames;
   private final Outlet<SessionOutput> outgoing;
 
@@ -68,6 +72,12 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
    */
   private Optional<Supplier<I>> closingInput = Optional.empty();
 
+  /** What the running command holds; see {@link SessionProtocol#commandBytes}. */
+  private long commandBytes;
+
+  /** The size of the replies that the client's side has not consumed yet. */
+  private long replyBytes;
+
   private boolean isEndOfInputHandled;
   private boolean isClosing;
 
@@ -83,8 +93,10 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
   SessionStageLogic(
       FlowShape<F, SessionOutput> shape,
       ConnectionInfo connection,
-      SessionProtocol<S, F, I, R, E> protocol) {
+      SessionProtocol<S, F, I, R, E> protocol,
+      ConnectionMemory memory) {
     super(shape);
+    this.memory = memory;
     this.connection = connection;
     this.protocol = protocol;
     this.inputQueue = new SessionInputQueue<>(protocol::coalesce);
@@ -119,6 +131,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       release(() -> protocol.closed(state));
     }
     release(backchannel::close);
+    memory.setSession(0);
     ended.complete(Done.getInstance());
   }
 
@@ -245,6 +258,10 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   /** Gives the machine its next input, if one is available and allowed now. */
   private boolean feed() {
+    if (memory.isRefused() && !isClosing) {
+      closeForLackOfMemory();
+      return true;
+    }
     if (closingInput.isPresent() && isUnblockedByEffects() && !isClosing) {
       I input = closingInput.get().get();
       closingInput = Optional.empty();
@@ -254,6 +271,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     if (!isIdle()) {
       return false;
     }
+    replyBytes = 0;
     Optional<I> next = inputQueue.next();
     if (next.isPresent()) {
       applyInput(next.get());
@@ -303,11 +321,18 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       isIdleClockPaused = false;
       idleSinceNanos = System.nanoTime();
     }
+    commandBytes = protocol.isWithinCommand(state) ? commandBytes : 0;
     if (isAvailable(frames)) {
       isIdleClockPaused = true;
-      applyInput(protocol.frame(grab(frames)));
+      F frame = grab(frames);
+      commandBytes += protocol.commandBytes(state, frame);
+      countMemory();
+      if (!memory.isRefused()) {
+        applyInput(protocol.frame(frame));
+      }
       return true;
     }
+    countMemory();
     if (isClosed(frames)) {
       return endInput();
     }
@@ -348,10 +373,35 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       if (!isClosing) {
         SessionOutput rendered = protocol.render(reply);
         replies.add(rendered);
+        replyBytes +=
+            rendered instanceof SessionOutput.Bytes text
+                ? REPLY_OVERHEAD_BYTES + text.bytes().size()
+                : 0;
         isClosing = rendered instanceof SessionOutput.Close;
       }
     }
     step.effects().forEach(this::start);
+    countMemory();
+    if (memory.isRefused() && !isClosing) {
+      closeForLackOfMemory();
+    }
+  }
+
+  private void countMemory() {
+    backchannel.account().ifPresent(account -> memory.setOwner(account.key()));
+    memory.setSession(protocol.stateBytes(state) + commandBytes + replyBytes);
+  }
+
+  /** Drops the queued replies. One that is being streamed is finished first. */
+  private void closeForLackOfMemory() {
+    LOG.info(
+        "{}: disconnected: no room in the memory budget for its command or reply", connection.id());
+    isClosing = true;
+    replies.clear();
+    replies.add(
+        new SessionOutput.Bytes(
+            ByteString.fromString(protocol.outOfMemoryReply().orElseThrow() + "\r\n")));
+    replies.add(new SessionOutput.Close());
   }
 
   private void start(E effect) {

@@ -83,7 +83,11 @@ final class FramingStageTest {
             Frame,
             Pair<TestSubscriber.Probe<SessionOutput>, TestPublisher.Probe<ByteString>>>
         stage =
-            BidiFlow.fromGraph(new FramingStage<>(connection, framer))
+            BidiFlow.fromGraph(
+                    new FramingStage<>(
+                        connection,
+                        framer,
+                        new ConnectionMemory(MemoryBudget.node(), connection, false)))
                 .join(
                     Flow.fromSinkAndSourceMat(
                         TestSink.<SessionOutput>create(system),

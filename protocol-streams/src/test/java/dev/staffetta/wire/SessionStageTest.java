@@ -40,7 +40,12 @@ final class SessionStageTest {
     ConnectionInfo connection = new ConnectionInfo("test", nowhere, nowhere, false, false);
     Pair<TestPublisher.Probe<Frame>, TestSubscriber.Probe<SessionOutput>> probes =
         TestSource.<Frame>create(system)
-            .via(Flow.fromGraph(new SessionStage<>(connection, new LineProtocol(world))))
+            .via(
+                Flow.fromGraph(
+                    new SessionStage<>(
+                        connection,
+                        new LineProtocol(world),
+                        new ConnectionMemory(MemoryBudget.node(), connection, false))))
             .toMat(TestSink.<SessionOutput>create(system), Keep.both())
             .run(materializer);
     frames = probes.first();

@@ -151,7 +151,8 @@ final class CachedFetchResponder {
           next++;
         }
         writtenBefore += out.size();
-        builder.stream(uncachedResponder.apply(numbers.subList(first, next)));
+        List<Integer> uncached = numbers.subList(first, next);
+        builder.stream(() -> uncachedResponder.apply(uncached));
       }
     }
     return new PartialBatch<>(builder.source(), numbers.subList(next, numbers.size()));

@@ -40,6 +40,12 @@ final class ContentFetchResponder {
   /** The estimated size of a response, excluding the content read for it. */
   private static final int RESPONSE_OVERHEAD_BYTES = 256;
 
+  /** So many sections are copied from a header that is in memory. More of them are streamed. */
+  private static final int MAX_HEADER_SECTIONS = 4;
+
+  /** The heap of an item while its response is prepared. */
+  private static final int ITEM_OVERHEAD_BYTES = 64;
+
   private final ContentStore contents;
   private final EmailIndex emailIndex;
   private final FetchRequest request;
@@ -49,6 +55,7 @@ final class ContentFetchResponder {
   private final FetchAttributeWriter attributeWriter;
   private final ContentStreamer contentStreamer;
   private final boolean needsSummaries;
+  private final long itemBytes;
   private final List<FetchContentSelector> sections;
 
   /** Whether the request needs only headers and values from the message table. */
@@ -74,9 +81,12 @@ final class ContentFetchResponder {
     this.attributeWriter = new FetchAttributeWriter(request.recent(), request.isUidOnly());
     this.contentStreamer = new ContentStreamer(contents, request.account());
     this.needsSummaries = items.stream().anyMatch(PreparedFetchItem::needsSummary);
+    this.itemBytes =
+        items.stream().mapToLong(item -> ITEM_OVERHEAD_BYTES + item.label().length()).sum();
     this.sections = items.stream().flatMap(item -> item.shown().stream()).toList();
     this.needsOnlyHeaders =
         !sections.isEmpty()
+            && sections.size() <= MAX_HEADER_SECTIONS
             && items.stream()
                 .allMatch(
                     item ->
@@ -127,6 +137,7 @@ final class ContentFetchResponder {
           Math.min(section.estimateSize(size), MessageFetchResponse.MAX_RANGE_READ_AHEAD_BYTES);
     }
     return Math.min(bytes, MessageFetchResponse.MAX_TOTAL_READ_AHEAD_BYTES)
+        + itemBytes
         + (needsSummaries ? MessageBatcher.summaryCost(size) : 0);
   }
 

@@ -2,6 +2,7 @@ package dev.staffetta.imap.fetch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -27,7 +28,7 @@ final class FetchResponseBuilder {
   }
 
   /** Appends bytes that are read on demand. */
-  void stream(Source<ByteString, NotUsed> bytes) {
+  void stream(Supplier<Source<ByteString, NotUsed>> bytes) {
     add(new ResponsePart.Streamed(bytes));
   }
 

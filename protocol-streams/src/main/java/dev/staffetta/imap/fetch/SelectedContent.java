@@ -47,7 +47,7 @@ record SelectedContent(
       builder.out().literalHeader(stretch.length());
       builder.add(new ResponsePart.Stored(streamer, content, stretch));
     } else {
-      builder.stream(form.stream(this, streamer, content));
+      builder.stream(() -> form.stream(this, streamer, content));
     }
   }
 }

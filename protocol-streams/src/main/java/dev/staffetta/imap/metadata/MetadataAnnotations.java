@@ -32,7 +32,7 @@ public record MetadataAnnotations(SortedMap<Long, SortedMap<String, ByteString>>
   static final int MAX_VALUES = 1000;
 
   /** The maximum total size of an account's entry names and values. */
-  static final int MAX_OCTETS = 256 * 1024;
+  public static final int MAX_OCTETS = 256 * 1024;
 
   public MetadataAnnotations {
     byMailbox = Collections.unmodifiableSortedMap(new TreeMap<>(byMailbox));

@@ -1,11 +1,14 @@
 package dev.staffetta.imap.reply;
 
+import com.google.common.collect.AbstractIterator;
 import dev.staffetta.imap.fetch.FetchRequest;
 import dev.staffetta.imap.framing.ImapFramingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 
 /** Output that an IMAP session passes to its connection. */
 public sealed interface ImapReply {
@@ -18,7 +21,26 @@ public sealed interface ImapReply {
   }
 
   /** Many lines, generated lazily as the client consumes them. */
-  record Lines(Iterable<ByteString> lines) implements ImapReply {}
+  record Lines(Iterable<ByteString> lines) implements ImapReply {
+    private static final int BATCH_BYTES = 16 * 1024;
+
+    /** Joins lines on demand into batches to be sent, none of them empty. */
+    public static Iterable<ByteString> batches(Iterable<ByteString> lines) {
+      return () ->
+          new AbstractIterator<>() {
+            private final Iterator<ByteString> rest = lines.iterator();
+
+            @Override
+            protected ByteString computeNext() {
+              ByteStringBuilder batch = ByteString.createBuilder();
+              while (batch.length() < BATCH_BYTES && rest.hasNext()) {
+                batch.putBytes(rest.next().toArrayUnsafe());
+              }
+              return batch.isEmpty() ? endOfData() : batch.result();
+            }
+          };
+    }
+  }
 
   /**
    * Lines for which rows are loaded as the client consumes them. A failure closes the connection.

@@ -1,5 +1,7 @@
 package dev.staffetta.imap.session;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import dev.staffetta.async.Stages;
 import dev.staffetta.imap.acl.FlagRights;
 import dev.staffetta.imap.fetch.FetchRenderer;
@@ -87,17 +89,17 @@ final class FlagUpdates {
     return after.current().highestModseq() - before.highestModseq();
   }
 
-  private CompletionStage<ByteString> lines(MessageSegment loaded) {
-    List<Message> rows =
+  private CompletionStage<List<ByteString>> lines(MessageSegment loaded) {
+    int[] indexes =
         IntStream.range(0, loaded.size())
             .filter(
                 i ->
                     loaded.uid(i) <= lastKnownUid
                         && (loaded.modseq(i) > before.highestModseq()
                             || named.contains(loaded.uid(i))))
-            .mapToObj(loaded::get)
-            .filter(row -> !row.isExpunged())
-            .toList();
+            .filter(i -> !loaded.get(i).isExpunged())
+            .toArray();
+    List<Message> rows = Lists.transform(Ints.asList(indexes), loaded::get);
     // A FETCH from a view that is not loaded may have shown flags that were then changed back.
     boolean needsOldRows =
         own instanceof OwnFlagChange.StoredSilently
@@ -118,15 +120,10 @@ final class FlagUpdates {
         .thenApply(MessageTable::ofSegments)
         .thenApply(
             oldRows ->
-                LineReplies.join(
-                    rows.stream()
-                        .map(
-                            row ->
-                                line(
-                                    row,
-                                    isAsExpected(row)
-                                        ? Optional.of(row)
-                                        : oldRows.find(row.uid())))));
+                Lists.transform(
+                    rows,
+                    row ->
+                        line(row, isAsExpected(row) ? Optional.of(row) : oldRows.find(row.uid()))));
   }
 
   /** Whether no other session has changed a message since the client was last told. */

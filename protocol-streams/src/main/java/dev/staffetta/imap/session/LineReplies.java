@@ -1,8 +1,10 @@
 package dev.staffetta.imap.session;
 
+import com.google.common.collect.Iterables;
 import dev.staffetta.imap.reply.ImapReply;
 import dev.staffetta.model.MessageSegment;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -37,21 +39,25 @@ final class LineReplies {
    * Renders the lines of each segment, once that is loaded.
    *
    * @param isImmediate whether {@code lines} completes at once
+   * @param lines gives a view that renders each line on access, since one can list many keywords
    */
   static Optional<ImapReply> ofSegments(
       List<MessageSegment> segments,
       boolean isImmediate,
-      Function<MessageSegment, CompletionStage<ByteString>> lines) {
+      Function<MessageSegment, CompletionStage<List<ByteString>>> lines) {
     if (segments.isEmpty()
         || (isImmediate && segments.stream().allMatch(MessageSegment::isLoaded))) {
-      return ofParts(
-          segments.size(), i -> lines.apply(segments.get(i)).toCompletableFuture().join());
+      Iterable<ByteString> all =
+          Iterables.concat(
+              Iterables.transform(
+                  segments, segment -> lines.apply(segment).toCompletableFuture().join()));
+      return segments.size() > 1 ? Optional.of(new ImapReply.Lines(all)) : eagerIfShort(all);
     }
     return Optional.of(
         new ImapReply.LoadedLines(
             Source.from(segments)
                 .mapAsync(1, segment -> segment.load().thenCompose(lines))
-                .filter(ByteString::nonEmpty)));
+                .mapConcat(ImapReply.Lines::batches)));
   }
 
   /** A reply without lines, which runs an action once the connection has taken all before it. */
@@ -63,7 +69,16 @@ final class LineReplies {
         });
   }
 
-  static ByteString join(Stream<ByteString> lines) {
+  private static Optional<ImapReply> eagerIfShort(Iterable<ByteString> lines) {
+    Iterator<ByteString> batches = ImapReply.Lines.batches(lines).iterator();
+    return batches.hasNext()
+        ? Optional.of(batches.next())
+            .map(
+                first -> batches.hasNext() ? new ImapReply.Lines(lines) : new ImapReply.Text(first))
+        : Optional.empty();
+  }
+
+  private static ByteString join(Stream<ByteString> lines) {
     ByteStringBuilder all = ByteString.createBuilder();
     lines.forEach(line -> all.putBytes(line.toArrayUnsafe()));
     return all.result();

@@ -149,7 +149,7 @@ final class ListHandler {
   }
 
   private boolean matches(String name) {
-    return patterns.stream().anyMatch(pattern -> pattern.matches(name));
+    return ListPattern.matchesAny(patterns, name);
   }
 
   private boolean isSelected(String name) {

@@ -57,6 +57,12 @@ record ListPattern(String pattern, int shortest) {
     return name.length() < shortest ? 1 : (long) pattern.length() * name.length();
   }
 
+  /** Whether a name matches one of these patterns, regardless of its Unicode normalization. */
+  static boolean matchesAny(List<ListPattern> patterns, String name) {
+    String composed = FolderTree.toNfc(name);
+    return patterns.stream().anyMatch(pattern -> pattern.matchesComposed(composed));
+  }
+
   /** Whether a name matches, regardless of its Unicode normalization. */
   boolean matches(String name) {
     return matchesComposed(FolderTree.toNfc(name));

@@ -7,6 +7,7 @@ import dev.staffetta.imap.metadata.MetadataEntryNames;
 import dev.staffetta.imap.metadata.MetadataRequest;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.FolderTree.Folder;
@@ -29,9 +30,19 @@ final class MetadataHandler {
   /** A longer value is sent as a literal. */
   private static final int MAX_QUOTED_LENGTH = 200;
 
+  /** Each command reads all of the account's annotations, which it decodes and may encode again. */
+  private static final long ANNOTATION_COPIES = 4;
+
   private MetadataHandler() {}
 
   static void begin(ImapStepBuilder step, MetadataRequest request) {
+    step.reserve(
+        MemoryUse.BUFFERS,
+        ANNOTATION_COPIES * MetadataAnnotations.MAX_OCTETS,
+        t -> lookUp(t, request));
+  }
+
+  private static void lookUp(ImapStepBuilder step, MetadataRequest request) {
     step.ask(
         ReadVisibleFolders.lookUp(step.account(), request.mailbox()),
         (t, folders) -> {

@@ -41,7 +41,8 @@ final class NotifyHandler {
     replace(
         step,
         Optional.of(
-            new NotifyState(NotifyRequest.Selected.NONE, Optional.empty(), running, UidSet.EMPTY)));
+            new NotifyState(
+                NotifyRequest.Selected.NONE, Optional.empty(), running, UidSet.EMPTY, 0)));
   }
 
   /** Stops the current watcher, if any, and installs a new NOTIFY state. */
@@ -90,7 +91,12 @@ final class NotifyHandler {
     replace(
         step,
         Optional.of(
-            new NotifyState(request.selected(), watch, Optional.of(command), UidSet.EMPTY)));
+            new NotifyState(
+                request.selected(),
+                watch,
+                Optional.of(command),
+                UidSet.EMPTY,
+                ImapSessionWeight.ofRequest(request))));
     if (request.selected().fetchItems().contains(FetchItem.Attribute.MODSEQ)) {
       step.enable(ImapExtension.CONDSTORE);
     }

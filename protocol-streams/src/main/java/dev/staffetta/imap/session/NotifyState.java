@@ -13,12 +13,14 @@ import java.util.Optional;
  * @param watch empty if only the selected mailbox is watched, or none
  * @param running the command that has begun, until its notifications are sent; never APPEND
  * @param ownMessages what the running command has added to the selected mailbox
+ * @param requestBytes the estimated heap of the request in force
  */
 record NotifyState(
     NotifyRequest.Selected selected,
     Optional<Watch> watch,
     Optional<ImapCommand> running,
-    UidSet ownMessages) {
+    UidSet ownMessages,
+    long requestBytes) {
 
   /** The number of the watcher for unselected mailboxes, and its reporting state. */
   record Watch(long number, FolderReporter reporter) {}
@@ -49,15 +51,19 @@ record NotifyState(
 
   NotifyState withReporter(FolderReporter reporter) {
     return new NotifyState(
-        selected, watch.map(old -> new Watch(old.number(), reporter)), running, ownMessages);
+        selected,
+        watch.map(old -> new Watch(old.number(), reporter)),
+        running,
+        ownMessages,
+        requestBytes);
   }
 
   NotifyState withRunning(Optional<ImapCommand> command) {
-    return new NotifyState(selected, watch, command, UidSet.EMPTY);
+    return new NotifyState(selected, watch, command, UidSet.EMPTY, requestBytes);
   }
 
   NotifyState withOwnMessages(UidSet uids) {
-    return new NotifyState(selected, watch, running, uids);
+    return new NotifyState(selected, watch, running, uids, requestBytes);
   }
 
   /** NOTIFY SET reports all that has accumulated (RFC 5465 3.1). */

@@ -1,5 +1,6 @@
 package dev.staffetta.imap.session;
 
+import com.google.common.collect.Lists;
 import dev.staffetta.imap.SequenceSet;
 import dev.staffetta.imap.fetch.FetchItem.Attribute;
 import dev.staffetta.imap.fetch.FetchRenderer;
@@ -78,14 +79,12 @@ final class QresyncHandler {
             true,
             loaded ->
                 CompletableFuture.completedFuture(
-                    LineReplies.join(
-                        loaded.rows().stream()
-                            .filter(
-                                row ->
-                                    row.modseq() > modseq
-                                        && wanted.contains(row.uid())
-                                        && !row.isExpunged())
-                            .map(line))))
+                    Lists.transform(
+                        loaded.rows(),
+                        row ->
+                            row.modseq() > modseq && wanted.contains(row.uid()) && !row.isExpunged()
+                                ? line.apply(row)
+                                : ByteString.emptyByteString())))
         .ifPresent(step::emit);
   }
 

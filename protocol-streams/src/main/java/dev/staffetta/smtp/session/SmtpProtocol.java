@@ -84,6 +84,16 @@ public final class SmtpProtocol
   }
 
   @Override
+  public Optional<String> outOfMemoryReply() {
+    return Optional.of("421 4.3.1 The server is short of memory, try again later");
+  }
+
+  @Override
+  public long stateBytes(SmtpState state) {
+    return state.transaction().map(SmtpTransaction::weightInBytes).orElse(0L);
+  }
+
+  @Override
   public Duration timeout(SmtpState state) {
     return session.timeout(state);
   }

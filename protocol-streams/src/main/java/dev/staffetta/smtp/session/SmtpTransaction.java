@@ -36,6 +36,8 @@ record SmtpTransaction(
    */
   private static final int MAX_RECIPIENT_CHARACTERS = 256 * 1024;
 
+  private static final long RECIPIENT_OVERHEAD_BYTES = 256;
+
   static SmtpTransaction from(SmtpCommand.Mail mail) {
     return new SmtpTransaction(
         mail.sender(), mail.parameters(), Map.of(), Optional.empty(), List.of());
@@ -89,6 +91,13 @@ record SmtpTransaction(
     return Math.max(asked.size(), lmtpReplies.size()) < maxRecipients
         && asked.entrySet().stream().mapToInt(SmtpTransaction::characterCount).sum()
             < MAX_RECIPIENT_CHARACTERS;
+  }
+
+  /** The estimated heap of the recipients. */
+  long weightInBytes() {
+    return asked.entrySet().stream()
+        .mapToLong(recipient -> RECIPIENT_OVERHEAD_BYTES + characterCount(recipient))
+        .sum();
   }
 
   private static int characterCount(Map.Entry<MailAddress, ForRecipient> recipient) {

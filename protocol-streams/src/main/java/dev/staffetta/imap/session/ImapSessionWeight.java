@@ -1,0 +1,58 @@
+package dev.staffetta.imap.session;
+
+import dev.staffetta.imap.framing.ImapFrame;
+import dev.staffetta.imap.notify.NotifyRequest;
+import java.util.stream.Stream;
+
+/** Estimates the heap that a session's commands and state take. */
+public final class ImapSessionWeight {
+  /** Two octets can become a search key or a field name, each with its objects. */
+  private static final long PARSED_BYTES_PER_OCTET = 48;
+
+  /** A literal is one string, which a search folds and makes a table for. */
+  private static final long BYTES_PER_LITERAL_OCTET = 16;
+
+  /** Of a response that lists flags: cached, written, and waiting for the client. */
+  private static final long FLAG_LIST_COPIES = 5;
+
+  private ImapSessionWeight() {}
+
+  /** The parsed form of a frame. A message goes to the spool, and so takes nothing. */
+  public static long ofFrame(ImapState state, ImapFrame frame) {
+    if (frame instanceof ImapFrame.Line line) {
+      return PARSED_BYTES_PER_OCTET * line.text().size();
+    }
+    if (frame instanceof ImapFrame.LineWithLiteral line) {
+      return PARSED_BYTES_PER_OCTET * line.text().size();
+    }
+    return frame instanceof ImapFrame.Chunk chunk && state.reading() instanceof ImapCommandAssembler
+        ? BYTES_PER_LITERAL_OCTET * chunk.bytes().size()
+        : 0;
+  }
+
+  /** Whether a command has begun to arrive and has no tagged reply yet. */
+  public static boolean isWithinCommand(ImapState state) {
+    return !state.reading().equals(ImapInputHandler.COMMAND);
+  }
+
+  /**
+   * The NOTIFY request in force, and room to report a message with all of its mailbox's keywords.
+   */
+  public static long ofState(ImapState state) {
+    long flagListBytes =
+        state.selection().map(open -> length(open.current().keywords().stream())).orElse(0L);
+    return FLAG_LIST_COPIES * flagListBytes
+        + state.notifications().map(NotifyState::requestBytes).orElse(0L);
+  }
+
+  static long ofRequest(NotifyRequest request) {
+    return PARSED_BYTES_PER_OCTET
+        * (request.groups().size()
+            + length(request.groups().stream().flatMap(group -> group.names().stream()))
+            + length(request.selected().fetchItems().stream().map(Object::toString)));
+  }
+
+  private static long length(Stream<String> words) {
+    return words.mapToLong(word -> word.length() + 1L).sum();
+  }
+}
