@@ -6,23 +6,26 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminResponses;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.MemoryLimits;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.PathTemplate;
 import dev.staffetta.admin.endpoint.Payload;
+import dev.staffetta.admin.endpoint.RequestAdmission;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.admin.scim.ScimDispatcher;
 import dev.staffetta.csv.CsvEncoding;
 import dev.staffetta.listen.StreamedBodies;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -39,7 +42,6 @@ import org.apache.pekko.stream.Materializer;
  * see {@link CallerGuard}.
  */
 final class AdminDispatcher extends AllDirectives {
-  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
 
   private final RouteTable table;
   private final Directory directory;
@@ -217,6 +219,7 @@ final class AdminDispatcher extends AllDirectives {
                 .endpoint()
                 .handler()
                 .apply(request)
+                .thenApply(response -> RequestAdmission.hold(request, response))
                 .thenApply(response -> response.addHeaders(request.responseHeaders())));
   }
 
@@ -253,26 +256,39 @@ final class AdminDispatcher extends AllDirectives {
         throw new IllegalArgumentException("bad request: '" + parameter.name() + "' is missing");
       }
     }
-    Payload body = request.operation().request();
-    if (body instanceof Payload.None || body instanceof Payload.Bytes) {
-      return CompletableFuture.completedStage(null);
-    }
-    return request
-        .http()
-        .entity()
-        .withSizeLimit(maxBodyBytes)
-        .toStrict(BODY_TIMEOUT.toMillis(), maxBodyBytes, request.materializer())
+    return RequestAdmission.admit(request, maxBodyBytes)
         .exceptionally(
             failure -> {
-              throw new IllegalArgumentException(
-                  "bad request: the body is incomplete, or larger than "
-                      + (request.caller().isOperator()
-                          ? "admin.max-request-size"
-                          : maxBodyBytes + " bytes"),
-                  failure);
+              throw unreadable(request, failure);
             })
-        .thenCompose(entity -> decode(entity, request))
-        .thenAccept(request::setText);
+        .thenCompose(
+            body -> {
+              Payload declared = request.operation().request();
+              if (declared instanceof Payload.None || declared instanceof Payload.Bytes) {
+                request.setBytes(body);
+                return CompletableFuture.completedStage(null);
+              }
+              return decode(
+                      HttpEntities.create(request.http().entity().getContentType(), body), request)
+                  .thenAccept(request::setText);
+            });
+  }
+
+  private RuntimeException unreadable(AdminRequest request, Throwable failure) {
+    Refusal refusal = Refusal.of(failure);
+    if (refusal.code() != Refusal.Code.TOOBIG) {
+      return refusal;
+    }
+    MemoryLimits limits = request.operation().limits();
+    long maxBytes = request.operation().maxBodyBytes(maxBodyBytes);
+    boolean isSetting = request.caller().isOperator() && maxBytes > limits.maxBodyBytes();
+    return new IllegalArgumentException(
+        "bad request: the body is larger than "
+            + maxBytes
+            + " bytes"
+            + (isSetting ? " (admin.max-request-size)" : "")
+            + (limits.advice().isEmpty() ? "" : "; " + limits.advice()),
+        failure);
   }
 
   /** Clients often declare UTF-8 for a file that they have not looked into. */

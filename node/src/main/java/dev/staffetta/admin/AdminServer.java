@@ -7,6 +7,7 @@ import dev.staffetta.admin.cluster.AdminOperations;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.config.AdminSettings;
+import dev.staffetta.listen.HttpGate;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.QueueAdmin;
 import dev.staffetta.ports.QuotaAdministration;
@@ -96,7 +97,8 @@ public final class AdminServer {
                 "pekko.http.server.idle-timeout",
                 settings.idleTimeout().toMillis() + "ms",
                 "pekko.http.server.parsing.max-content-length",
-                settings.maxRequestSizeInBytes()));
+                // The gate and each operation set the limits.
+                "infinite"));
     RouteTable table =
         AdminRoutes.table(
             directory,
@@ -116,10 +118,11 @@ public final class AdminServer {
                 blockingExecutor(system)),
             settings.maxRequestSizeInBytes());
     Function<HttpRequest, CompletionStage<HttpResponse>> handler =
-        Directives.concat(
+        gated(
+            Directives.concat(
                 console.route(),
-                new AdminConsoleCors(console.neighbours()).around(dispatcher.route(false)))
-            .handler(system);
+                new AdminConsoleCors(console.neighbours()).around(dispatcher.route(false))),
+            system);
     ServerSettings http = ServerSettings.create(limits.withFallback(system.settings().config()));
     IntFunction<CompletionStage<ServerBinding>> bind =
         port ->
@@ -158,7 +161,12 @@ public final class AdminServer {
         .newServerAt(settings.address(), settings.port())
         .withSettings(httpSettings)
         .enableHttps(ConnectionContext.httpsServer(engines::get))
-        .bind(Directives.concat(console, dispatcher.route(false)));
+        .bind(gated(Directives.concat(console, dispatcher.route(false)), system));
+  }
+
+  private static Function<HttpRequest, CompletionStage<HttpResponse>> gated(
+      Route route, ActorSystem<?> system) {
+    return HttpGate.around(route.handler(system), Materializer.matFromSystem(system));
   }
 
   /** The bound address, with the actual port if port 0 was configured. */

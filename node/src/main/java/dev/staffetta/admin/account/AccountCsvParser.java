@@ -20,6 +20,9 @@ import java.util.Optional;
  * <p>Stateful and not thread-safe.
  */
 public final class AccountCsvParser {
+  /** Two characters can become a field, with objects of a hundred bytes. */
+  private static final int MAX_ROW_LENGTH = 65_536;
+
   /** Maximum number of title lines skipped above the list. */
   private static final int MAX_TITLES = 5;
 
@@ -83,6 +86,9 @@ public final class AccountCsvParser {
     if (declared.isPresent()) {
       headerSeparator = declared.get();
       return new Row.Ignored();
+    }
+    if (text.length() > MAX_ROW_LENGTH) {
+      return new Row.Unreadable("", "a row may have at most " + MAX_ROW_LENGTH + " characters");
     }
     List<Field> fields;
     try {

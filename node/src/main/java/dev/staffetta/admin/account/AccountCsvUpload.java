@@ -2,25 +2,31 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.csv.CsvEncoding;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.ports.Directory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.util.ByteString;
 
 /** Parses a whole list of accounts for the admin console, as the CLI does on its own machine. */
 final class AccountCsvUpload {
-  private static final int MAX_SIZE_IN_BYTES = 4 * 1024 * 1024;
+  static final int EXPANSION = 10;
+  static final int MAX_SIZE_IN_BYTES = 4 * 1024 * 1024;
   private static final int MAX_LINES = 50_000;
-  private static final String TOO_LARGE =
+
+  /** An invalid line as an object and as JSON, however short it is. */
+  private static final long BYTES_PER_FAILURE = 512;
+
+  static final String TOO_LARGE =
       "the file has more than 50,000 lines or 4 MiB; split it into smaller files, or have the"
           + " operator run 'staffetta account import'";
 
   private AccountCsvUpload() {}
 
   static CompletionStage<List<AccountBatchReader.Batch>> parse(AdminRequest request) {
-    return read(request, AccountCsvUpload::batches);
+    return read(request, reader -> batches(reader, request.memory()));
   }
 
   static CompletionStage<AccountCsvPreview> preview(AdminRequest request, Directory directory) {
@@ -31,16 +37,8 @@ final class AccountCsvUpload {
   private static <T> CompletionStage<T> read(
       AdminRequest request, Function<AccountBatchReader, T> use) {
     AccountCsvOptions options = AccountCsvOptions.of(request);
-    return request.stream()
-        .runFold(ByteString.emptyByteString(), AccountCsvUpload::append, request.materializer())
-        .thenApplyAsync(bytes -> use.apply(reader(CsvEncoding.decode(bytes.toArray()), options)));
-  }
-
-  private static ByteString append(ByteString before, ByteString chunk) {
-    if (before.size() + chunk.size() > MAX_SIZE_IN_BYTES) {
-      throw new IllegalArgumentException(TOO_LARGE);
-    }
-    return before.concat(chunk);
+    return CompletableFuture.supplyAsync(
+        () -> use.apply(reader(CsvEncoding.decode(request.bytes().toArray()), options)));
   }
 
   private static AccountBatchReader reader(String csv, AccountCsvOptions options) {
@@ -50,10 +48,13 @@ final class AccountCsvUpload {
     return new AccountBatchReader(csv.lines().iterator(), options);
   }
 
-  private static List<AccountBatchReader.Batch> batches(AccountBatchReader reader) {
+  private static List<AccountBatchReader.Batch> batches(
+      AccountBatchReader reader, RequestMemory memory) {
     List<AccountBatchReader.Batch> batches = new ArrayList<>();
     while (reader.hasNext()) {
-      batches.add(reader.next());
+      AccountBatchReader.Batch batch = reader.next();
+      memory.add(BYTES_PER_FAILURE * batch.failures().size());
+      batches.add(batch);
     }
     return batches;
   }

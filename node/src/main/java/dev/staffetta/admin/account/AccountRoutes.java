@@ -55,6 +55,7 @@ public final class AccountRoutes implements Routes {
               NewPasswordCheck.REFUSE_COMMON,
               AccountCsvOptions.INVITE)
           .textBody("text/csv")
+          .bodyLimit(AccountImporter.MAX_LINES * 4096L)
           .returns(AccountImporter.Result.class);
 
   public static final Operation<BodyPublisher, List<AccountBatchReader.Batch>> PARSE_ACCOUNT_CSV =
@@ -68,7 +69,11 @@ public final class AccountRoutes implements Routes {
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
               AccountCsvOptions.INVITE)
-          .streamedBody("text/csv")
+          .bytesBody(
+              "text/csv",
+              AccountCsvUpload.MAX_SIZE_IN_BYTES,
+              AccountCsvUpload.EXPANSION,
+              AccountCsvUpload.TOO_LARGE)
           .returnsList(AccountBatchReader.Batch.class);
 
   public static final Operation<BodyPublisher, AccountCsvPreview> PREVIEW_ACCOUNT_CSV =
@@ -82,7 +87,11 @@ public final class AccountRoutes implements Routes {
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
               AccountCsvOptions.INVITE)
-          .streamedBody("text/csv")
+          .bytesBody(
+              "text/csv",
+              AccountCsvUpload.MAX_SIZE_IN_BYTES,
+              AccountCsvUpload.EXPANSION,
+              AccountCsvUpload.TOO_LARGE)
           .returns(AccountCsvPreview.class);
 
   public static final Operation<NewAccountBody, Void> ADD_ACCOUNT =

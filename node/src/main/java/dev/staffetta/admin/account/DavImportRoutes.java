@@ -22,13 +22,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /** Admin API routes that import address books and calendars into an account. */
 public final class DavImportRoutes implements Routes {
+  /** What a collection can store, and its source's URL. */
+  private static final int MAX_PROPERTY_OCTETS = 72 * 1024;
 
   public static final Operation<CollectionImport, CollectionTarget> BEGIN_COLLECTION_IMPORT =
       Operation.post(
@@ -37,6 +39,7 @@ public final class DavImportRoutes implements Routes {
               "Begin or resume the import of an address book or calendar")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(CollectionImport.class, "source")
+          .bodyLimitForText(MAX_PROPERTY_OCTETS)
           .notInConsole()
           .returns(CollectionTarget.class);
 
@@ -57,13 +60,11 @@ public final class DavImportRoutes implements Routes {
               "importObjects",
               "Store or delete cards or events, sent as a JSON array of name, sourceEtag and base64")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-          .streamedBody("application/octet-stream")
+          .bytesBody("application/octet-stream", ObjectImport.MAX_BATCH_BYTES, 4, "")
           .timeout(Duration.ofMinutes(5))
           .notInConsole()
           .returnsList(ObjectImportResult.class);
 
-  private final UploadBudget budget =
-      new UploadBudget(ObjectImport.MAX_BATCH_BYTES, 3 * ObjectImport.MAX_BATCH_BYTES);
   private final Supplier<DavImportService> imports;
 
   public DavImportRoutes(AdminServices services) {
@@ -90,22 +91,8 @@ public final class DavImportRoutes implements Routes {
 
   private CompletionStage<List<ObjectImportResult>> importObjects(AdminRequest request) {
     long collection = collection(request);
-    String domain = request.account().domain();
-    AtomicInteger reserved = new AtomicInteger();
-    return request.stream()
-        .runFold(
-            ByteString.emptyByteString(),
-            (before, chunk) -> {
-              if (before.size() + chunk.size() > ObjectImport.MAX_BATCH_BYTES) {
-                throw new IllegalArgumentException("the request exceeds 16 MiB");
-              }
-              budget.reserve(domain, chunk.size());
-              reserved.addAndGet(chunk.size());
-              return before.concat(chunk);
-            },
-            request.materializer())
-        .thenComposeAsync(json -> imports.get().apply(request.account(), collection, parse(json)))
-        .whenComplete((results, failure) -> budget.release(domain, reserved.get()));
+    return CompletableFuture.supplyAsync(() -> parse(request.bytes()))
+        .thenCompose(objects -> imports.get().apply(request.account(), collection, objects));
   }
 
   /** Stops after one object too many, which the service refuses. */

@@ -39,6 +39,7 @@ public final class SieveScriptRoutes implements Routes {
               "Create or replace a Sieve script")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(ScriptBody.class)
+          .bodyLimitForText(SieveScripts.MAX_OCTETS)
           .returnsNothing();
 
   public static final Operation<Void, Void> REMOVE_SCRIPT =

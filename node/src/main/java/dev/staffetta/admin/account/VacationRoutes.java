@@ -33,6 +33,7 @@ public record VacationRoutes(Supplier<VacationSettingsStore> store) implements R
               "Replace an account's vacation reply")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(VacationReply.class, "enabled", "from", "until")
+          .bodyLimitForText(VacationSettings.MAX_OCTETS)
           .returnsNothing();
 
   /** {@link VacationSettings} with its times in RFC 3339 format. */

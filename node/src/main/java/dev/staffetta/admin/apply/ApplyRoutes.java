@@ -20,6 +20,7 @@ import dev.staffetta.ports.Sharing;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.dispatch.Dispatchers;
@@ -46,7 +47,7 @@ public final class ApplyRoutes implements Routes {
               Parameter.number(
                   "max-removals",
                   "Refuse a file that would remove more items than this; by default there is no limit"))
-          .streamedBody("application/yaml")
+          .bytesBody("application/yaml", MAX_FILE_BYTES, 32, "split the file by domain")
           .timeout(TIMEOUT)
           .returns(ApplyResult.class);
 
@@ -97,9 +98,8 @@ public final class ApplyRoutes implements Routes {
     Materializer materializer = request.materializer();
     Executor blocking =
         materializer.system().dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
-    return request.stream()
-        .runFold(ByteString.emptyByteString(), ApplyRoutes::append, materializer)
-        .thenApplyAsync(file -> DeclarationParser.parse(file.utf8String()), blocking)
+    return CompletableFuture.supplyAsync(
+            () -> DeclarationParser.parse(request.bytes().utf8String(), request.memory()), blocking)
         .thenApply(
             declared -> {
               // Lists the run in the audit log of each domain.
@@ -125,12 +125,5 @@ public final class ApplyRoutes implements Routes {
                   .map(result -> ByteString.fromString(AdminJson.write(result)))
                   .keepAlive(KEEP_ALIVE, () -> ByteString.fromString(" "));
             });
-  }
-
-  private static ByteString append(ByteString file, ByteString chunk) {
-    if (file.size() + chunk.size() > MAX_FILE_BYTES) {
-      throw new IllegalArgumentException("the file is larger than 4 MiB; split it by domain");
-    }
-    return file.concat(chunk);
   }
 }

@@ -10,6 +10,7 @@ import dev.staffetta.admin.domain.ListPolicyBody;
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.ForwardTargetParser;
 import dev.staffetta.domain.plan.PlanTable;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.ListPolicy;
 import dev.staffetta.model.MailAddress;
@@ -54,17 +55,19 @@ public final class DeclarationParser {
   private static final int MAX_TARGETS = 1000;
 
   private final Problems problems = new Problems();
-  private final YamlReader yaml = new YamlReader(problems);
+  private final YamlReader yaml;
   private final Map<String, Domain> domains = new LinkedHashMap<>();
 
-  private DeclarationParser() {}
+  private DeclarationParser(RequestMemory memory) {
+    yaml = new YamlReader(problems, memory);
+  }
 
   /**
    * Parses a YAML or JSON file. Throws {@link IllegalArgumentException} with the line and cause of
    * each problem.
    */
-  public static Declaration parse(String file) {
-    return new DeclarationParser().read(file);
+  public static Declaration parse(String file, RequestMemory memory) {
+    return new DeclarationParser(memory).read(file);
   }
 
   private Declaration read(String file) {

@@ -1,7 +1,7 @@
 package dev.staffetta.admin.apply;
 
 import dev.staffetta.admin.apply.Declaration.At;
-import java.io.StringReader;
+import dev.staffetta.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,16 +10,21 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Reads YAML or JSON as a tree with line numbers. Scalars stay text, so {@code 0123} and {@code no}
@@ -35,14 +40,22 @@ final class YamlReader {
 
   private static final int MAX_ANCHOR_USES = 100_000;
 
+  /** A node of the tree, with its text and its two positions. */
+  private static final long BYTES_PER_NODE = 256;
+
+  /** A value once it has been read, planned and reported. */
+  private static final long BYTES_PER_ITEM = 256;
+
   private static final List<String> NAME_KEYS = List.of("name", "address");
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\.");
 
   private final Problems problems;
+  private final RequestMemory memory;
   private int itemCount;
 
-  YamlReader(Problems problems) {
+  YamlReader(Problems problems, RequestMemory memory) {
+    this.memory = memory;
     this.problems = problems;
   }
 
@@ -62,7 +75,7 @@ final class YamlReader {
     options.setMergeOnCompose(true);
     String source = text.stripLeading().startsWith("{") ? jsonAsYaml(text) : text;
     try {
-      return Optional.ofNullable(new Yaml(options).compose(new StringReader(source)))
+      return Optional.ofNullable(composer(source, options).getSingleNode())
           .filter(root -> !isNull(root))
           .orElseThrow(
               () ->
@@ -156,6 +169,28 @@ final class YamlReader {
     return node.getStartMark().getLine() + 1;
   }
 
+  /** Counts the tree while it grows, since two characters can become a node. */
+  private Composer composer(String source, LoaderOptions options) {
+    // The positions of the nodes keep the text, with four bytes for each character.
+    memory.add(6L * source.length());
+    Parser parser =
+        new ParserImpl(new StreamReader(source), options) {
+          @Override
+          public Event getEvent() {
+            memory.add(BYTES_PER_NODE);
+            return super.getEvent();
+          }
+        };
+    return new Composer(parser, new Resolver(), options) {
+      @Override
+      protected Node composeMappingNode(String anchor) {
+        MappingNode merged = (MappingNode) super.composeMappingNode(anchor);
+        memory.add(8L * merged.getValue().size());
+        return merged;
+      }
+    };
+  }
+
   /** JSON allows two things that YAML 1.1 does not: tabs between tokens, and an escaped slash. */
   private static String jsonAsYaml(String json) {
     return ESCAPE
@@ -201,6 +236,7 @@ final class YamlReader {
   }
 
   private void count(Node node, int added) {
+    memory.add(BYTES_PER_ITEM * added);
     itemCount += added;
     if (itemCount > MAX_ITEMS) {
       problems.add(line(node), "the file expands to more than " + MAX_ITEMS + " values");

@@ -1,6 +1,8 @@
 package dev.staffetta.admin.cluster;
 
 import com.google.common.io.ByteStreams;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.staffetta.admin.endpoint.AdminRequest;
@@ -44,6 +46,10 @@ import org.apache.pekko.util.ByteString;
 public final class BackupRoutes implements Routes {
   private static final String BINARY = "application/octet-stream";
   private static final int MAX_REQUEST_BYTES = 16 << 20;
+
+  /** A response of up to a megabyte: as it is read, as a message, and as bytes. */
+  private static final int WORKING_BYTES = 3 << 20;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(55);
 
   public static final Operation<BodyPublisher, InputStream> BEGIN_BACKUP =
@@ -51,7 +57,8 @@ public final class BackupRoutes implements Routes {
               "/v1/backup/begin",
               "beginBackup",
               "Describe the cluster for a backup, with its settings and keys")
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -60,7 +67,8 @@ public final class BackupRoutes implements Routes {
       Operation.post(
               "/v1/backup/records", "readBackupRecords", "Read a partition's records for a backup")
           .unaudited()
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -68,7 +76,8 @@ public final class BackupRoutes implements Routes {
   public static final Operation<BodyPublisher, InputStream> READ_BACKUP_CONTENTS =
       Operation.post("/v1/backup/contents", "readBackupContents", "Read message bytes for a backup")
           .unaudited()
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -79,14 +88,16 @@ public final class BackupRoutes implements Routes {
               "runBackupTasks",
               "Have the nodes save partitions to their configured destination")
           .unaudited()
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
 
   public static final Operation<BodyPublisher, InputStream> END_BACKUP =
       Operation.post("/v1/backup/end", "endBackup", "Record a complete backup for the metrics")
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -96,7 +107,8 @@ public final class BackupRoutes implements Routes {
               "/v1/restore/steps",
               "applyRestoreStep",
               "Create a domain, account or alias of a backup if it is missing")
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -107,7 +119,8 @@ public final class BackupRoutes implements Routes {
               "beginRestoredFolder",
               "Find or create the folder for a backup's messages")
           .unaudited()
-          .streamedBody(BINARY)
+          .bytesBody(BINARY, MAX_REQUEST_BYTES, 4, "")
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -119,6 +132,7 @@ public final class BackupRoutes implements Routes {
               "Add messages of a backup to a folder")
           .unaudited()
           .streamedBody(BINARY)
+          .workingMemory(WORKING_BYTES)
           .timeout(TIMEOUT)
           .notInConsole()
           .returnsBytes(BINARY);
@@ -205,8 +219,10 @@ public final class BackupRoutes implements Routes {
                   .dispatchers()
                   .lookup("pekko.actor.default-blocking-io-dispatcher");
           InputStream body =
-              request.stream()
-                  .runWith(StreamConverters.asInputStream(TIMEOUT), request.materializer());
+              operation.streamsBody()
+                  ? request.stream()
+                      .runWith(StreamConverters.asInputStream(TIMEOUT), request.materializer())
+                  : request.bytes().asInputStream();
           return CompletableFuture.supplyAsync(
               () -> respond(body, input -> handler.apply(request, input)), blocking);
         });
@@ -225,13 +241,10 @@ public final class BackupRoutes implements Routes {
     }
   }
 
-  private static <T> T parse(Parser<T> parser, InputStream body) {
+  private static <T extends Message> T parse(Parser<T> parser, InputStream body) {
     try {
-      byte[] bytes = body.readNBytes(MAX_REQUEST_BYTES + 1);
-      if (bytes.length > MAX_REQUEST_BYTES) {
-        throw new IllegalArgumentException("the request is larger than 16 MiB");
-      }
-      return parser.parseFrom(bytes);
+      // Unknown fields would take many times their size.
+      return DiscardUnknownFieldsParser.wrap(parser).parseFrom(body);
     } catch (IOException e) {
       throw new IllegalArgumentException("the request is not the expected protobuf message", e);
     }

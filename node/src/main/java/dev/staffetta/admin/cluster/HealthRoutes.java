@@ -21,6 +21,7 @@ public final class HealthRoutes implements Routes {
   public static final Operation<Void, String> CHECK_ALIVE =
       Operation.get("/alive", "checkAlive", "Liveness check")
           .allow(Role.ANYONE, DomainSource.NONE)
+          .workingMemory(0)
           .returnsText("text/plain");
 
   public static final Operation<Void, String> CHECK_READY =
@@ -31,12 +32,14 @@ public final class HealthRoutes implements Routes {
                   "reading",
                   "Ready on a standby too, and with a nearly full disk even if another node has room"))
           .allow(Role.ANYONE, DomainSource.NONE)
+          .workingMemory(0)
           .notInConsole()
           .returnsText("text/plain");
 
   public static final Operation<Void, String> GET_METRICS =
       Operation.get("/metrics", "getMetrics", "This node's Prometheus metrics")
           .allow(Role.MONITOR, DomainSource.NONE)
+          .workingMemory(0)
           .returnsText("text/plain");
 
   private final AdminOperations operations;

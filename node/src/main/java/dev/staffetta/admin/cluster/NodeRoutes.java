@@ -17,6 +17,7 @@ public final class NodeRoutes implements Routes {
 
   public static final Operation<Void, ClusterStatus> GET_STATUS =
       Operation.get("/v1/status", "getStatus", "Show nodes, partitions, listeners and the queue")
+          .workingMemory(0)
           .returns(ClusterStatus.class);
 
   public static final Operation<Void, ReloadedTls> RELOAD_TLS =

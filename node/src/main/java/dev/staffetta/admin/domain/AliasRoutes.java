@@ -33,24 +33,32 @@ import java.util.concurrent.CompletionStage;
  * adds to them.
  */
 public final class AliasRoutes implements Routes {
+  /** Room for 1,000 addresses of 254 octets, also with escapes. */
+  private static final int MAX_TARGETS_BYTES = 800 * 1024;
+
+  /** A page of 1,000 entries with 50 targets each. */
+  private static final int PAGE_BYTES = 12 << 20;
 
   public static final Operation<Void, List<AliasBody>> LIST_ALIASES =
       Operation.get("/v1/aliases", "listAliases", "List aliases")
           .query(ListSelection.SEARCH)
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
           .paged()
+          .workingMemory(PAGE_BYTES)
           .returnsList(AliasBody.class);
 
   public static final Operation<TargetsBody, Void> SET_ALIAS =
       Operation.put("/v1/aliases/{address}", "setAlias", "Create an alias, or replace its targets")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(TargetsBody.class, "targets")
+          .bodyLimit(MAX_TARGETS_BYTES)
           .returnsNothing();
 
   public static final Operation<TargetsBody, AliasBody> EXTEND_ALIAS =
       Operation.post("/v1/aliases/{address}", "extendAlias", "Add targets to an alias")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(TargetsBody.class, "targets")
+          .bodyLimit(MAX_TARGETS_BYTES)
           .returns(AliasBody.class);
 
   public static final Operation<Void, AliasBody> GET_ALIAS =
@@ -76,6 +84,7 @@ public final class AliasRoutes implements Routes {
       Operation.get("/v1/forwards", "listForwards", "List the accounts whose mail is forwarded")
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
           .paged()
+          .workingMemory(PAGE_BYTES)
           .returnsList(ForwardBody.class);
 
   public static final Operation<TargetsBody, Void> SET_FORWARD =
@@ -85,6 +94,7 @@ public final class AliasRoutes implements Routes {
               "Forward an account's mail, replacing any targets")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(TargetsBody.class, "targets", "keep")
+          .bodyLimit(MAX_TARGETS_BYTES)
           .returnsNothing();
 
   public static final Operation<TargetsBody, ForwardBody> EXTEND_FORWARD =
@@ -92,6 +102,7 @@ public final class AliasRoutes implements Routes {
               "/v1/forwards/{account}", "extendForward", "Add targets to an account's forwarding")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .body(TargetsBody.class, "targets", "keep")
+          .bodyLimit(MAX_TARGETS_BYTES)
           .notInConsole() // It uses setForward.
           .returns(ForwardBody.class);
 

@@ -1,6 +1,8 @@
 package dev.staffetta.admin.endpoint;
 
 import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -45,6 +47,8 @@ public final class AdminRequest {
    * runs.
    */
   private volatile String text = "";
+
+  private volatile ByteString bytes = ByteString.emptyByteString();
 
   /** The account that the path names. Set by the dispatcher before the handler runs. */
   private volatile Optional<AccountId> account = Optional.empty();
@@ -158,9 +162,19 @@ public final class AdminRequest {
     return text;
   }
 
+  /** The body that {@link OperationBuilder#bytesBody} declares. */
+  public ByteString bytes() {
+    return bytes;
+  }
+
+  /** For a handler that keeps more than its operation's {@link MemoryLimits} reserve. */
+  public RequestMemory memory() {
+    return HttpGate.memoryOf(http);
+  }
+
   /** The streamed body. It can be run once, and the handler must bound what it keeps of it. */
   public Source<ByteString, ?> stream() {
-    if (!(operation().request() instanceof Payload.Bytes)) {
+    if (!operation().streamsBody()) {
       throw undeclared("a streamed body");
     }
     return http.entity().withoutSizeLimit().getDataBytes();
@@ -280,6 +294,10 @@ public final class AdminRequest {
 
   public void setText(String body) {
     text = body;
+  }
+
+  public void setBytes(ByteString body) {
+    bytes = body;
   }
 
   public static InetAddress clientOf(HttpRequest http) {

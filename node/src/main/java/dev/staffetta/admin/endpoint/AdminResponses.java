@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** Builds the admin API's responses: values as JSON, and every error as {@code {"message": …}}. */
 public final class AdminResponses {
   private static final Logger LOG = LoggerFactory.getLogger(AdminResponses.class);
-  private static final int PARTS_PER_CHUNK = 200;
+  private static final long CHUNK_CHARACTERS = 16 * 1024;
 
   private AdminResponses() {}
 
@@ -43,7 +43,7 @@ public final class AdminResponses {
         elements
             .map(AdminJson::write)
             .intersperse("[", ",", "]")
-            .grouped(PARTS_PER_CHUNK)
+            .groupedWeighted(CHUNK_CHARACTERS, part -> (long) part.length())
             .map(parts -> ByteString.fromString(String.join("", parts)));
     return HttpResponse.create()
         .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json));

@@ -46,7 +46,8 @@ public record Operation<RequestT, ReplyT>(
     Set<String> auditedFields,
     Payload response,
     Map<String, String> responseHeaders,
-    Optional<Duration> timeout) {
+    Optional<Duration> timeout,
+    MemoryLimits limits) {
 
   /** An HTTP method. */
   public enum Method {
@@ -97,6 +98,18 @@ public record Operation<RequestT, ReplyT>(
   /** Whether read-only callers are refused. */
   public boolean needsWriteAccess() {
     return isSensitive || method != Method.GET;
+  }
+
+  /** Whether the handler reads the body as it arrives. */
+  public boolean streamsBody() {
+    return request instanceof Payload.Bytes && limits.maxBodyBytes() == 0;
+  }
+
+  /** The limit of a body that is read whole, given {@code admin.max-request-size}. */
+  public long maxBodyBytes(long byDefault) {
+    return request instanceof Payload.Bytes
+        ? limits.maxBodyBytes()
+        : Math.max(byDefault, limits.maxBodyBytes());
   }
 
   /** Whether it declares a query parameter. */

@@ -19,6 +19,8 @@ import java.util.Set;
  */
 public final class OperationBuilder<RequestT> {
   private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+  private static final int LONGEST_JSON_ESCAPE = 6;
+  private static final int OTHER_FIELDS_BYTES = 1024;
 
   private final Operation.Method method;
   private final PathTemplate path;
@@ -34,6 +36,7 @@ public final class OperationBuilder<RequestT> {
   private Payload request = new Payload.None();
   private Set<String> auditedFields = Set.of();
   private Optional<Duration> timeout = Optional.empty();
+  private MemoryLimits limits = MemoryLimits.DEFAULT;
 
   OperationBuilder(Operation.Method method, String path, String id, String summary) {
     this.method = method;
@@ -116,6 +119,32 @@ public final class OperationBuilder<RequestT> {
     return withRequest(new Payload.Bytes(mediaType));
   }
 
+  /**
+   * Declares a body that is read whole, for {@link AdminRequest#bytes}; see {@link MemoryLimits}.
+   */
+  public OperationBuilder<BodyPublisher> bytesBody(
+      String mediaType, long maxBytes, int expansion, String advice) {
+    limits = new MemoryLimits(maxBytes, advice, expansion, limits.workingBytes());
+    return withRequest(new Payload.Bytes(mediaType));
+  }
+
+  /** Allows a JSON or text body of this size, even if {@code admin.max-request-size} is lower. */
+  public OperationBuilder<RequestT> bodyLimit(long maxBytes) {
+    limits = new MemoryLimits(maxBytes, "", limits.expansion(), limits.workingBytes());
+    return this;
+  }
+
+  /** Allows a JSON body with strings of this total size, however they are escaped. */
+  public OperationBuilder<RequestT> bodyLimitForText(long octets) {
+    return bodyLimit(LONGEST_JSON_ESCAPE * octets + OTHER_FIELDS_BYTES);
+  }
+
+  /** Sets {@link MemoryLimits#workingBytes}, which is 1 MiB by default. */
+  public OperationBuilder<RequestT> workingMemory(long bytes) {
+    limits = new MemoryLimits(limits.maxBodyBytes(), limits.advice(), limits.expansion(), bytes);
+    return this;
+  }
+
   /** Declares a header for {@link AdminRequest#setResponseHeader}. */
   public OperationBuilder<RequestT> responseHeader(String name, String description) {
     responseHeaders.put(name, description);
@@ -175,6 +204,7 @@ public final class OperationBuilder<RequestT> {
         auditedFields,
         response,
         responseHeaders,
-        timeout);
+        timeout,
+        limits);
   }
 }

@@ -7,12 +7,12 @@ public sealed interface Payload {
   /** No body. */
   record None() implements Payload {}
 
-  /** JSON of a type. As a request body it is limited to {@code admin.max-request-size}. */
+  /** JSON of a type. */
   record Json(JavaType type) implements Payload {}
 
-  /** Text. As a request body it is limited to {@code admin.max-request-size}. */
+  /** Text. */
   record Text(String mediaType) implements Payload {}
 
-  /** A stream of any length. */
+  /** Bytes, which a client sends or reads as a stream. */
   record Bytes(String mediaType) implements Payload {}
 }

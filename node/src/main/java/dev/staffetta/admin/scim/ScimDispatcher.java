@@ -8,6 +8,7 @@ import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
+import dev.staffetta.admin.endpoint.RequestAdmission;
 import dev.staffetta.admin.endpoint.RouteTable;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Refusal;
@@ -34,7 +35,7 @@ public final class ScimDispatcher extends AllDirectives {
   public static final String PATH = "/scim/v2";
 
   private static final int MAX_BODY_BYTES = 256 * 1024;
-  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
+
   private static final Set<String> NOT_IMPLEMENTED =
       Set.of(PATH + "/Bulk", PATH + "/Me", PATH + "/.search");
 
@@ -117,18 +118,8 @@ public final class ScimDispatcher extends AllDirectives {
   }
 
   private static CompletionStage<Void> readBody(AdminRequest request) {
-    return request
-        .http()
-        .entity()
-        .withSizeLimit(MAX_BODY_BYTES)
-        .toStrict(BODY_TIMEOUT.toMillis(), MAX_BODY_BYTES, request.materializer())
-        .exceptionally(
-            failure -> {
-              throw new Refusal(
-                  Refusal.Code.TOOBIG,
-                  "the body is incomplete, or larger than " + MAX_BODY_BYTES + " bytes");
-            })
-        .thenAccept(body -> request.setText(body.getData().utf8String()));
+    return RequestAdmission.admit(request, MAX_BODY_BYTES)
+        .thenAccept(body -> request.setText(body.utf8String()));
   }
 
   /** The token may have been revoked while the request waited for its turn or its body. */
@@ -142,6 +133,7 @@ public final class ScimDispatcher extends AllDirectives {
         () ->
             completedStage(request)
                 .thenCompose(request.endpoint().handler())
+                .thenApply(response -> RequestAdmission.hold(request, response))
                 .exceptionally(ScimResponses::failure);
     if (!request.operation().isAudited()) {
       return handler.get();

@@ -39,6 +39,9 @@ import java.util.stream.Stream;
 final class ScimGroups implements ScimResources {
   private static final int MAX_MEMBERS = 1000;
 
+  /** A member in a listing: as a tree, and as JSON. */
+  private static final long BYTES_PER_MEMBER = 512;
+
   private final ScimContext context;
   private final Tables tables;
   private final DomainGeneration generation;
@@ -319,8 +322,14 @@ final class ScimGroups implements ScimResources {
 
   private CompletionStage<List<ObjectNode>> resources(Stream<String> ids) {
     return Stages.mapInBatches(
-            ids.toList(), id -> Refusal.unless(Refusal.Code.NONEXISTENT, get(id)))
+            ids.toList(),
+            id -> Refusal.unless(Refusal.Code.NONEXISTENT, get(id).thenApply(this::counted)))
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+  }
+
+  private ObjectNode counted(ObjectNode group) {
+    request.memory().add(BYTES_PER_MEMBER * group.path("members").size());
+    return group;
   }
 
   private CompletionStage<Group> require(String id) {

@@ -154,7 +154,7 @@ record ScimRoutes(Supplier<ScimContext> context) {
 
   private Endpoint resource(ResourceType type, OperationBuilder<?> operation, Handler handler) {
     return finish(
-        operation,
+        operation.textBody("application/scim+json"),
         request -> {
           ObjectNode parameters = JsonNodeFactory.instance.objectNode();
           request.http().getUri().query().toMap().forEach(parameters::put);

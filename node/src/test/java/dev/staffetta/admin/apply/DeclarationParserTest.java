@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.admin.account.ImportedPassword;
+import dev.staffetta.memory.RequestMemory;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class DeclarationParserTest {
   @Test
   void anchorsAndMergeKeysShareValues() {
     Declaration declared =
-        DeclarationParser.parse(
+        parse(
             "domains:\n  a.example:\n    accounts:\n      x: &usual {quota: 1M}\n      y: {<<: *usual, suspended: yes}");
 
     assertThat(
@@ -54,7 +55,7 @@ class DeclarationParserTest {
   void everyProblemIsReportedWithItsLine() {
     assertThatThrownBy(
             () ->
-                DeclarationParser.parse(
+                parse(
                     """
         domains:
           example.com:
@@ -84,7 +85,7 @@ class DeclarationParserTest {
   void aSyntaxErrorDoesNotQuoteThePassword() {
     assertThatThrownBy(
             () ->
-                DeclarationParser.parse(
+                parse(
                     "domains:\n  a.example:\n    accounts:\n      x:\n        password: {SSHA}hunter2\n"))
         .hasMessageStartingWith("line 5: not valid YAML")
         .hasMessageNotContaining("hunter2");
@@ -101,7 +102,7 @@ class DeclarationParserTest {
 
     assertThatThrownBy(
             () ->
-                DeclarationParser.parse(
+                parse(
                     "domains:\n  a.example:\n    aliases:\n      all: &all ["
                         + targets
                         + "]\n"
@@ -110,12 +111,10 @@ class DeclarationParserTest {
   }
 
   private static Declaration.Account onlyAccount(String file) {
-    return DeclarationParser.parse(file)
-        .domains()
-        .get("example.com")
-        .accountsOrNone()
-        .values()
-        .iterator()
-        .next();
+    return parse(file).domains().get("example.com").accountsOrNone().values().iterator().next();
+  }
+
+  private static Declaration parse(String file) {
+    return DeclarationParser.parse(file, RequestMemory.unlimited());
   }
 }

@@ -1,0 +1,62 @@
+package dev.staffetta.admin.endpoint;
+
+import dev.staffetta.listen.HttpGate;
+import dev.staffetta.memory.RequestMemory;
+import dev.staffetta.model.Refusal;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/** Applies an operation's {@link MemoryLimits} to a request, for the admin API and for SCIM. */
+public final class RequestAdmission {
+  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(20);
+
+  private RequestAdmission() {}
+
+  /**
+   * Waits for memory, and reads the body unless it is streamed.
+   *
+   * @param defaultMaxBytes the limit of a JSON or text body that declares no higher one
+   * @return refused with TOOBIG or UNAVAILABLE
+   */
+  public static CompletionStage<ByteString> admit(AdminRequest request, long defaultMaxBytes) {
+    Operation<?, ?> operation = request.operation();
+    MemoryLimits limits = operation.limits();
+    RequestMemory memory = request.memory();
+    Caller caller = request.caller();
+    // All of a tenant's tokens and administrators have one share.
+    memory.setOwner(
+        caller.isOperator()
+            ? "operators"
+            : caller.domains().stream().findFirst().map("administrators of @"::concat).orElse(""));
+    if (operation.streamsBody()) {
+      HttpGate.allowStreaming(request.http());
+    }
+    if (operation.streamsBody() || operation.request() instanceof Payload.None) {
+      return memory.reserve(limits.workingBytes()).thenApply(room -> ByteString.emptyByteString());
+    }
+    return HttpGate.read(
+        request.http(),
+        operation.maxBodyBytes(defaultMaxBytes),
+        length -> length * limits.expansion() + limits.workingBytes(),
+        operation.timeout().orElse(BODY_TIMEOUT),
+        request.materializer());
+  }
+
+  /**
+   * Keeps a response's memory until it has been sent.
+   *
+   * @throws Refusal if there is no room for the response of a request that changes nothing
+   */
+  public static HttpResponse hold(AdminRequest request, HttpResponse response) {
+    if (!response.entity().isStrict()) {
+      // The handler may have changed something, so this must not fail.
+      request.memory().addUnconditionally(RequestMemory.FREE_BYTES);
+    } else if (request.operation().method() == Operation.Method.GET
+        && request.operation().limits().workingBytes() > 0) {
+      request.memory().require(response.entity().getContentLengthOption().orElseThrow());
+    }
+    return response;
+  }
+}
