@@ -119,6 +119,7 @@ class AdminMemoryIT {
     node.runAtOnce(CONNECTIONS, i -> assertAnswered(load, unread.get(i)));
   }
 
+  @Tag("release")
   @Test
   void theLargestScimRequestsOfManyTenantsRunAtOnce(SmallHeapNode node) throws Exception {
     WebClient web = node.web("");

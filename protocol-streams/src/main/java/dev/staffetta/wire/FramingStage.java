@@ -141,6 +141,8 @@ final class FramingStage<F>
 
     @Override
     public void postStop() {
+      // The framer stays reachable while the connection lingers.
+      framer.reset();
       memory.setInput(0);
       compression.ifPresent(DeflateCodec::close);
     }
@@ -232,6 +234,7 @@ final class FramingStage<F>
         pushFrameIfDemanded();
         memory.setInput(Math.max(unansweredBytes, framer.bufferSizeInBytes()));
         if (memory.isRefused()) {
+          framer.reset();
           // Wakes the session, which sends its last reply.
           complete(framesOut);
         }

@@ -4,6 +4,7 @@ import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
@@ -23,6 +24,13 @@ public final class ReadAhead {
 
   /** The chunks that are being written and sent, with their buffers' spare room. */
   private static final long CHUNKS_IN_FLIGHT = 6;
+
+  /**
+   * A stream ends without demand, but these are taken only after the last chunk has been sent, so
+   * the reservation lasts until then. There are two, since a stage in between may take one early.
+   */
+  private static final List<ByteString> TRAILER =
+      List.of(ByteString.emptyByteString(), ByteString.emptyByteString());
 
   private ReadAhead() {}
 
@@ -45,7 +53,9 @@ public final class ReadAhead {
             now -> MemoryBudget.node().reserve(MemoryUse.BUFFERS, account.key(), bytes));
     // Nothing is reserved for a reply that is never sent.
     Source<ByteString, NotUsed> afterReserving =
-        Source.completionStage(reserved).flatMapConcat(held -> growing(held, download));
+        Source.completionStage(reserved)
+            .flatMapConcat(held -> growing(held, download))
+            .concatLazy(Source.from(TRAILER));
     return afterReserving.watchTermination(
         (nothing, done) -> {
           start.complete(null);

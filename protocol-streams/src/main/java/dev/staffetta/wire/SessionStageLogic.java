@@ -235,7 +235,12 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
           @Override
           public void onPush() {
-            push(outgoing, new SessionOutput.Bytes(inlet.grab()));
+            ByteString bytes = inlet.grab();
+            if (bytes.nonEmpty()) {
+              push(outgoing, new SessionOutput.Bytes(bytes));
+            } else if (!inlet.isClosed()) {
+              inlet.pull();
+            }
           }
 
           @Override

@@ -115,6 +115,7 @@ public final class ImapFramer implements Framer<ImapFrame> {
 
   @Override
   public void reset() {
+    buffer = new byte[512];
     readOffset = 0;
     writeOffset = 0;
     scanOffset = 0;
