@@ -82,6 +82,16 @@ public final class RequestMemory implements AutoCloseable {
         .thenAccept(granted -> adopt(granted, wanted));
   }
 
+  /**
+   * Makes room for further steps like those so far, while the request is small enough to wait.
+   * Otherwise requests that grow side by side would all be refused halfway.
+   */
+  public CompletionStage<Void> reserveAhead(long bytesPerStep, int steps) {
+    return bytesPerStep < 4 * FREE_BYTES || usedBytes() > gate.budget.limitInBytes() / 32
+        ? CompletableFuture.completedStage(null)
+        : reserve(bytesPerStep * steps);
+  }
+
   /** Like {@link #reserve}, without waiting. */
   public boolean tryReserve(long bytes) {
     return cover(withinLimit(bytes));

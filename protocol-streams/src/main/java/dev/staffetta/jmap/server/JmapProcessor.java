@@ -49,6 +49,12 @@ public final class JmapProcessor {
   private static final class Responses {
     private final List<JmapInvocation> invocations = new ArrayList<>();
     private long sizeInBytes;
+    private long lastHeapBytes;
+    private int remainingCalls;
+
+    Responses(int calls) {
+      remainingCalls = calls;
+    }
   }
 
   private final JmapPorts ports;
@@ -142,7 +148,8 @@ public final class JmapProcessor {
                 authority,
                 readBudget,
                 requestMemory);
-    CompletionStage<Responses> responses = CompletableFuture.completedStage(new Responses());
+    CompletionStage<Responses> responses =
+        CompletableFuture.completedStage(new Responses(request.methodCalls().size()));
     List<JmapInvocation> calls = request.methodCalls();
     List<JmapPorts> portsByCall = SharedReads.portsByCall(calls, ports);
     for (int i = 0; i < calls.size(); i++) {
@@ -225,9 +232,16 @@ public final class JmapProcessor {
                         requestMemory.add(uncounted);
                       }
                       before.sizeInBytes += size;
+                      before.lastHeapBytes = heap;
                       return result;
                     });
-    return isMutating(call) ? counted.get() : requestMemory.retrying(counted);
+    // Two more, for the work on the last call.
+    int steps = Math.max(1, before.remainingCalls--) + 2;
+    return isMutating(call)
+        ? counted.get()
+        : requestMemory
+            .reserveAhead(before.lastHeapBytes, steps)
+            .thenCompose(reserved -> requestMemory.retrying(counted));
   }
 
   private CompletionStage<Responses> callImplicit(
