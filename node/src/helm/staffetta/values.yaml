@@ -41,8 +41,9 @@ service:
   # The networks from which PROXY protocol headers reach the pods, such as ["10.0.0.0/24"]: the load balancer's, and with
   # the policy Cluster those of the Kubernetes nodes.
   proxies: []
-  # Local or Cluster. Empty: Local, which keeps the clients' addresses, or Cluster if there are proxies.
-  externalTrafficPolicy: ""
+  # Local keeps the clients' addresses, which SPF, blocklists and login limits need. Cluster replaces them, so use it only
+  # with proxies.
+  externalTrafficPolicy: Local
 
 # How long a pod goes on serving before it stops. The load balancer's health check must notice within this time.
 preStopSeconds: 35

@@ -21,17 +21,7 @@ metadata:
   annotations: {{- toYaml .Values.service.annotations | nindent 4 }}
 spec:
   type: {{ .Values.service.type }}
-  {{- /*
-    SPF, blocklists and login limits need the client's address, which the policy Cluster replaces unless a PROXY header
-    carries it. With Local, some load balancers send that header to kube-proxy's health check, which refuses it.
-    An installation that has proxies already keeps its policy, because they were listed for that one.
-  */}}
-  {{- $policy := empty .Values.service.proxies | ternary "Local" "Cluster" }}
-  {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (include "staffetta.name" .) | dig "data" "staffetta.conf" "" }}
-  {{- if and .Values.service.proxies (contains "proxies = [\"" $installed) }}
-  {{- $policy = lookup "v1" "Service" .Release.Namespace (include "staffetta.name" .) | dig "spec" "externalTrafficPolicy" $policy }}
-  {{- end }}
-  externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy | default $policy }}
+  externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy | default "Local" }}
   selector: {{- include "staffetta.selector" . | nindent 4 }}
   ports:
     {{- range $listener, $port := include "staffetta.listeners" . | fromYaml }}
