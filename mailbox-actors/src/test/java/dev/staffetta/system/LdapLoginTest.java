@@ -61,6 +61,8 @@ class LdapLoginTest {
   private String cacheFor = "0s";
   private String throttle = "{}";
   private volatile Optional<LDAPException> bindFailure = Optional.empty();
+  private volatile boolean failsAfterRefusal;
+  private volatile boolean isRefusingAll;
 
   @BeforeEach
   void start() throws Exception {
@@ -85,7 +87,11 @@ class LdapLoginTest {
           public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest bind)
               throws LDAPException {
             if (bindFailure.isPresent() && bind.getRequest().getBindDN().startsWith("uid=")) {
+              isRefusingAll = failsAfterRefusal;
               throw bindFailure.get();
+            }
+            if (isRefusingAll) {
+              throw new LDAPException(ResultCode.UNAVAILABLE);
             }
           }
         });
@@ -388,6 +394,17 @@ class LdapLoginTest {
         assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
         ended.get(30, TimeUnit.SECONDS);
       }
+    }
+  }
+
+  @Test
+  void aRefusedPasswordStaysRefusedIfTheDirectoryFailsRightAfterwards() throws Exception {
+    try (RunningMailSystem running = running(ldaps())) {
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo(IN);
+      bindFailure = Optional.of(new LDAPException(ResultCode.INVALID_CREDENTIALS));
+      failsAfterRefusal = true;
+
+      assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
     }
   }
 

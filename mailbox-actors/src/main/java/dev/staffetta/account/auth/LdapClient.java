@@ -188,12 +188,19 @@ final class LdapClient {
         .findFirst();
   }
 
-  /** Reads the entry again, since the lockout may have begun after the first search. */
-  private boolean isLockedOut(LDAPConnection connection, AccountId account, LDAPException failure)
-      throws LDAPException {
-    bindForSearches(connection);
-    return findUser(connection, account).filter(LdapAccountStatus::isLockedOut).isPresent()
-        || LdapAccountStatus.isLockout(failure);
+  /**
+   * Reads the entry again, since the lockout may have begun after the first search. If that fails,
+   * the login stays refused, and is not left to the remembered password as in an outage.
+   */
+  private boolean isLockedOut(LDAPConnection connection, AccountId account, LDAPException failure) {
+    try {
+      bindForSearches(connection);
+      return findUser(connection, account).filter(LdapAccountStatus::isLockedOut).isPresent()
+          || LdapAccountStatus.isLockout(failure);
+    } catch (LDAPException e) {
+      log.debug("cannot tell whether {} is locked out", account, e);
+      return true;
+    }
   }
 
   /** A new connection is anonymous, and so is one after a failed bind (RFC 4511 4.2.1). */
