@@ -166,6 +166,7 @@ final class DoubleFaultScenario implements Scenario {
     if (recoveries.subList(0, round - 1).contains(recovery)) {
       awaitBackgroundWork();
     }
+    strikes.awaitWrites();
     RecoveryTrigger trigger =
         new RecoveryTrigger(
             context, faults, strikes, awaitCaughtUp(), new Random(seeds.nextLong()));

@@ -138,6 +138,11 @@ final class StrikeSequence {
     };
   }
 
+  /** Gives the faults some acknowledged writes to lose. */
+  void awaitWrites() throws IOException, InterruptedException {
+    awaitWrites(START);
+  }
+
   private void awaitWrites(Duration limit) throws IOException, InterruptedException {
     long wanted = context.recorder().acknowledged() + WRITES;
     Await.within(limit, () -> context.recorder().acknowledged() >= wanted);
