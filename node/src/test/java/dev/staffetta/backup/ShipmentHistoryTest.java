@@ -443,7 +443,8 @@ class ShipmentHistoryTest {
         cluster.backUp();
         assertThat(cluster.prune().freedBytes()).isGreaterThanOrEqualTo(shipped);
         assertThat(storage.list("changes")).isEmpty();
-        assertThat(storage.eraseOldVersions("changes/", name -> true).erasedBytes()).isZero();
+        assertThat(storage.eraseOldVersions("changes/", name -> true, Long.MAX_VALUE).erasedBytes())
+            .isZero();
       }
     }
   }
@@ -464,14 +465,15 @@ class ShipmentHistoryTest {
         repository = new ModelCluster(directory.resolve("none"), storage, 1).repository;
         StandbyHeartbeat beat = StandbyHeartbeat.newBuilder().setCluster("b").build();
         Heartbeats writer = new Heartbeats("b");
-        for (int i = 0; i < 90; i++) {
+        for (int i = 0; i < 91; i++) {
           writer.write(repository, beat);
         }
 
         assertThat(storage.list("standbys"))
             .singleElement()
             .extracting(ObjectStorage.Listed::sizeInBytes)
-            .isEqualTo(storage.eraseOldVersions("standbys/", name -> true).erasedBytes());
+            .isEqualTo(
+                storage.eraseOldVersions("standbys/", name -> true, Long.MAX_VALUE).erasedBytes());
         assertThat(Heartbeats.readAll(repository)).containsExactly(beat);
       }
     }

@@ -17,7 +17,7 @@ import java.util.function.BinaryOperator;
  * is not thread-safe.
  *
  * <p>A heartbeat replaces the one before, which a versioned bucket keeps. So the writer erases the
- * old versions from time to time. If the bucket refuses, it moves on to another name, since
+ * old versions from time to time. If a versioned bucket refuses, it moves on to another name, since
  * services limit the versions of one object.
  */
 public final class Heartbeats {
@@ -25,6 +25,9 @@ public final class Heartbeats {
 
   /** MinIO raises an alert at 100 versions. */
   private static final int WRITES_PER_CLEANUP = 90;
+
+  /** A cleanup delays the next heartbeat, so a backlog is erased in parts. */
+  private static final int VERSIONS_PER_CLEANUP = 150;
 
   /** Too old for a switch to count the object as another standby, but not for a prune. */
   private static final Duration RETIRED_AGE = Duration.ofHours(1);
@@ -40,8 +43,8 @@ public final class Heartbeats {
 
   /** Replaces the standby's heartbeat. */
   public void write(Repository repository, StandbyHeartbeat heartbeat) {
+    repository.write(name, heartbeat);
     if (++writes % WRITES_PER_CLEANUP != 0 || cleanUp(repository)) {
-      repository.write(name, heartbeat);
       return;
     }
     String retired = name;
@@ -68,14 +71,15 @@ public final class Heartbeats {
     repository.storage().deleteAll(namesOf(repository, cluster));
   }
 
-  /** Returns whether the current name is rid of its old versions. */
+  /** Returns false if the bucket is known to keep versions that cannot be erased. */
   private boolean cleanUp(Repository repository) {
     List<String> names = namesOf(repository, cluster);
     if (names.contains(name)) {
       repository.storage().deleteAll(names.stream().filter(other -> !other.equals(name)).toList());
     }
-    OldVersions versions = repository.storage().eraseOldVersions(name, name::equals);
-    return versions.refusal().isEmpty() && !versions.areUnlisted();
+    OldVersions versions =
+        repository.storage().eraseOldVersions(name, name::equals, VERSIONS_PER_CLEANUP);
+    return versions.retainedBytes() == 0 && !versions.areUnlisted();
   }
 
   private static List<String> namesOf(Repository repository, String cluster) {

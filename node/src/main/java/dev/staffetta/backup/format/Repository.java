@@ -197,7 +197,8 @@ public final class Repository {
               : isManifest(name)
                   || STATE_NAME.matcher(name).matches()
                   || ShipmentId.ofObject(name).isPresent();
-        });
+        },
+        Long.MAX_VALUE);
   }
 
   private static boolean isManifest(String name) {

@@ -93,9 +93,10 @@ public interface ObjectStorage extends AutoCloseable {
 
   /**
    * Erases the old versions of the objects whose names have a prefix and match the predicate, which
-   * is called for each version.
+   * is called for each version. Only the newest {@code limit} are listed, so limit only the
+   * versions of an object that exists: erasing a delete marker would uncover the rest.
    */
-  default OldVersions eraseOldVersions(String namePrefix, Predicate<String> names) {
+  default OldVersions eraseOldVersions(String namePrefix, Predicate<String> names, long limit) {
     return OldVersions.NONE;
   }
 

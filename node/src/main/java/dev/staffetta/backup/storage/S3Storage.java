@@ -226,11 +226,12 @@ final class S3Storage implements ObjectStorage {
   }
 
   @Override
-  public OldVersions eraseOldVersions(String namePrefix, Predicate<String> names) {
+  public OldVersions eraseOldVersions(String namePrefix, Predicate<String> names, long limit) {
     try {
       return new S3VersionEraser(client, retries, bucket, isVersioned)
           .erase(
               prefix + namePrefix,
+              limit,
               key ->
                   key.startsWith(prefix + namePrefix)
                       && names.test(key.substring(prefix.length())));

@@ -56,12 +56,14 @@ final class S3VersionEraser {
    * Erases one page behind the listing: a key's versions may span pages, and a deleted version
    * cannot serve as a cursor.
    */
-  OldVersions erase(String prefix, Predicate<String> isErasable) {
+  OldVersions erase(String prefix, long limit, Predicate<String> isErasable) {
     Map<String, List<Version>> histories = new TreeMap<>();
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder().bucket(bucket).prefix(prefix);
     ListObjectVersionsResponse page;
+    long left = limit;
     do {
+      request.maxKeys((int) Math.min(left, 1000));
       try {
         page = retries.call(() -> client.listObjectVersions(request.build()));
       } catch (S3Exception e) {
@@ -98,7 +100,8 @@ final class S3VersionEraser {
         eraseAndRemove(Maps.filterKeys(histories, key -> !unfinished.contains(key)));
       }
       request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
-    } while (Boolean.TRUE.equals(page.isTruncated()) && page.nextKeyMarker() != null);
+      left -= page.versions().size() + page.deleteMarkers().size();
+    } while (left > 0 && Boolean.TRUE.equals(page.isTruncated()) && page.nextKeyMarker() != null);
     eraseAndRemove(histories);
     return new OldVersions(erased.sum(), retained.sum(), hasSkipped, lastRefusal);
   }

@@ -4,15 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import dev.staffetta.backup.format.BackupSecret;
+import dev.staffetta.backup.format.Heartbeats;
+import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.proto.StandbyHeartbeat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +29,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -137,7 +145,7 @@ class S3StorageTest {
           respond(exchange, isRefused ? 403 : 200, isRefused ? error : listing);
         },
         storage ->
-            assertThat(storage.eraseOldVersions("", name -> true).refusal())
+            assertThat(storage.eraseOldVersions("", name -> true, Long.MAX_VALUE).refusal())
                 .contains("WORM (AccessDenied, HTTP status 403)"));
   }
 
@@ -191,7 +199,7 @@ class S3StorageTest {
           }
           respond(exchange, isDeletion ? 204 : 200, isDeletion ? "" : listing);
         },
-        storage -> results.add(storage.eraseOldVersions("", name -> true)));
+        storage -> results.add(storage.eraseOldVersions("", name -> true, Long.MAX_VALUE)));
 
     assertThat(deletions)
         .containsExactly(
@@ -227,7 +235,7 @@ class S3StorageTest {
             respond(exchange, 200, "<ListVersionsResult>" + pages.next() + "</ListVersionsResult>");
           }
         },
-        storage -> storage.eraseOldVersions("", name -> true));
+        storage -> storage.eraseOldVersions("", name -> true, Long.MAX_VALUE));
 
     assertThat(requests)
         .containsExactly(
@@ -237,6 +245,66 @@ class S3StorageTest {
             "list",
             "/bucket/b?versionId=1",
             "/bucket/b?versionId=2");
+  }
+
+  @Test
+  void aHeartbeatIsWrittenBeforeABoundedPartOfItsOldVersionsIsErased() throws IOException {
+    AtomicInteger pages = new AtomicInteger();
+    AtomicInteger deletions = new AtomicInteger();
+    withService(
+        exchange -> {
+          if (exchange.getRequestMethod().equals("DELETE")) {
+            deletions.incrementAndGet();
+            respond(exchange, 204, "");
+            return;
+          }
+          String query = exchange.getRequestURI().getQuery();
+          Matcher size = Pattern.compile("max-keys=(\\d+)").matcher(query);
+          String key = query.replaceAll(".*prefix=([^&]+).*", "$1");
+          int page = pages.incrementAndGet();
+          StringBuilder listing = new StringBuilder("<ListVersionsResult>");
+          listing.append(
+              "<IsTruncated>%s</IsTruncated><NextKeyMarker>%s</NextKeyMarker>"
+                  .formatted(page < 2, key));
+          IntStream.range(0, size.find() ? Integer.parseInt(size.group(1)) : 1000)
+              .forEach(i -> listing.append(version("Version", key, page + "-" + i, page + i == 1)));
+          respond(exchange, 200, listing + "</ListVersionsResult>");
+        },
+        storage -> assertThat(writeHeartbeats(storage)).endsWith("eraseOldVersions"));
+
+    assertThat(pages).hasValue(1);
+    assertThat(deletions).hasValueBetween(91, 200);
+  }
+
+  @Test
+  void aHeartbeatKeepsItsNameIfTheBucketIsNotKnownToKeepVersions() throws IOException {
+    withService(
+        exchange -> respond(exchange, 501, "<Error><Code>NotImplemented</Code></Error>"),
+        storage -> assertThat(writeHeartbeats(storage)).contains("eraseOldVersions"));
+
+    assertThat(ObjectStorage.ofDirectory(directory.resolve("backups")).list("standbys")).hasSize(1);
+  }
+
+  /** Writes to a directory until the first cleanup, which goes to the bucket. Returns the calls. */
+  private List<String> writeHeartbeats(ObjectStorage bucket) {
+    ObjectStorage files = ObjectStorage.ofDirectory(directory.resolve("backups"));
+    List<String> calls = new ArrayList<>();
+    ObjectStorage both =
+        Reflection.newProxy(
+            ObjectStorage.class,
+            (proxy, method, arguments) -> {
+              calls.add(method.getName());
+              return method.invoke(
+                  method.getName().equals("eraseOldVersions") ? bucket : files, arguments);
+            });
+    BackupSecret.generateKeyFile(directory.resolve("key"));
+    Repository repository =
+        Repository.openOrCreate(both, BackupSecret.ofKeyFile(directory.resolve("key")));
+    Heartbeats writer = new Heartbeats("b");
+    for (int i = 0; i < 90; i++) {
+      writer.write(repository, StandbyHeartbeat.newBuilder().setCluster("b").build());
+    }
+    return calls;
   }
 
   @Test
