@@ -14,6 +14,7 @@ import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.OperationType;
 import com.unboundid.ldap.sdk.ResultCode;
+import com.unboundid.ldap.sdk.SearchScope;
 import dev.staffetta.account.passkey.SoftAuthenticator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
@@ -405,6 +406,27 @@ class LdapLoginTest {
       failsAfterRefusal = true;
 
       assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
+    }
+  }
+
+  @Test
+  void aDelayAfterAWrongPasswordEndsNoSessionUntilItIsOver() throws Exception {
+    try (RunningMailSystem running = running(ldaps())) {
+      CompletableFuture<Void> ended = session(running, "bob@example.com", "bob's own");
+      String bob =
+          ldap.searchForEntry("dc=example", SearchScope.SUB, "(mail=bob@example.com)").getDN();
+      bindFailure = Optional.of(new LDAPException(ResultCode.INVALID_CREDENTIALS));
+
+      for (String end : List.of("29990101000000Z", "20200101000000Z")) {
+        assertThat(ended).isNotDone();
+        ldap.modify(
+            bob, new Modification(ModificationType.REPLACE, "pwdAccountTmpLockoutEnd", end));
+        assertThat(logIn(running, "bob@example.com", "bob's own")).isEqualTo("NOPERM");
+        // Ending a session is asynchronous, so other work must come between.
+        assertThat(logIn(running, "alice@example.com", "secret of alice@example.com"))
+            .isEqualTo(IN);
+      }
+      ended.get(30, TimeUnit.SECONDS);
     }
   }
 

@@ -14,12 +14,13 @@ import java.util.regex.Pattern;
  * logins does not count: anybody can cause one, and it would take the user's app passwords too.
  */
 final class LdapAccountStatus {
-  /** What {@link #isDisabled} reads; some are operational, so they must be asked for by name. */
+  /** What this class reads; some are operational, so they must be asked for by name. */
   static final List<String> ATTRIBUTES =
       List.of(
           "userAccountControl",
           "accountExpires",
           "pwdAccountLockedTime",
+          "pwdAccountTmpLockoutEnd",
           "pwdEndTime",
           "krbPrincipalExpiration",
           "nsAccountLock",
@@ -68,6 +69,12 @@ final class LdapAccountStatus {
   /** OpenLDAP answers as for a wrong password, so only the entry shows a lockout. */
   static boolean isLockedOut(Entry entry) {
     return entry.hasAttribute("pwdAccountLockedTime");
+  }
+
+  /** OpenLDAP's pwdMinDelay. A wrong password starts it, so read the entry before the bind. */
+  static boolean isDelayed(Entry entry) {
+    String end = "pwdAccountTmpLockoutEnd";
+    return entry.hasAttribute(end) && !isPast(entry, end, Instant.now());
   }
 
   private static boolean isPast(Entry entry, String attribute, Instant now) {

@@ -98,6 +98,7 @@ final class LdapClient {
     return ask(
         connection -> {
           Optional<SearchResultEntry> user = findUser(connection, account);
+          boolean isDelayed = user.filter(LdapAccountStatus::isDelayed).isPresent();
           String dn = user.map(SearchResultEntry::getDN).orElse("cn=nobody," + settings.base());
           try {
             connection.bind(dn, password);
@@ -109,7 +110,9 @@ final class LdapClient {
               throw e;
             }
             log.debug("{} cannot bind", dn, e);
-            return isLockedOut(connection, account, e) ? new LockedOut() : new Rejected();
+            return isDelayed || isLockedOut(connection, account, e)
+                ? new LockedOut()
+                : new Rejected();
           }
         });
   }
