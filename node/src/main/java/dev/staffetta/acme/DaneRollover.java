@@ -63,7 +63,6 @@ record DaneRollover(List<String> records, List<String> missing, boolean isKnown)
             .read(AcmeEntryNames.TLSA_PUBLISHED)
             .filter(text -> text.startsWith(prefix))
             .map(text -> Instant.ofEpochSecond(Long.parseLong(text.substring(prefix.length()))))
-            .filter(time -> time.isBefore(now))
             .orElse(Instant.ofEpochSecond(now.getEpochSecond()));
     store.write(AcmeEntryNames.TLSA_PUBLISHED, prefix + since.getEpochSecond());
     return Optional.of(since.plus(CACHE_WAIT));
