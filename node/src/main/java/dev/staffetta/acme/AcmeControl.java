@@ -2,8 +2,10 @@ package dev.staffetta.acme;
 
 import static dev.staffetta.acme.BlockingCertificateStore.await;
 
+import dev.staffetta.acme.AcmeReport.AcmeCertificate;
 import dev.staffetta.acme.CertificateKeys.NextKey;
 import dev.staffetta.certificate.CertificateCheck;
+import dev.staffetta.certificate.CertificateCheck.Queue;
 import dev.staffetta.config.AcmeSettings;
 import dev.staffetta.dnsrecords.PublishedTlsa;
 import dev.staffetta.model.Refusal;
@@ -11,8 +13,11 @@ import java.io.IOException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -45,12 +50,11 @@ public final class AcmeControl {
    *
    * @param account its URL; empty until it is registered
    * @param accountChangePending whether a new key or account is requested and not yet in use
-   * @param certificates the nodes', the 20 that expire first, and up to 40 whose orders fail
+   * @param certificates the nodes', the 20 that expire first, up to 40 whose orders fail, and the
+   *     next 20 that get a new key
    */
   public record AcmeStatus(
-      Optional<String> account,
-      boolean accountChangePending,
-      List<AcmeReport.AcmeCertificate> certificates) {}
+      Optional<String> account, boolean accountChangePending, List<AcmeCertificate> certificates) {}
 
   /**
    * The result of a {@link KeyAction}.
@@ -74,7 +78,21 @@ public final class AcmeControl {
 
   public AcmeStatus status() throws IOException, InterruptedException {
     boolean isPending = account.isChangeRequested();
-    return new AcmeStatus(account.url(), isPending, AcmeReport.read(sharedStore).certificates());
+    Set<String> waiting = new TreeSet<>();
+    for (String name : sharedStore.names(AcmeEntryNames.NEXT_KEY)) {
+      waiting.add(DomainEntries.ownerOf(name).orElse(AcmeReport.NODES));
+    }
+    if (domains.isUpgraded().getAsBoolean()) {
+      for (var check : await(domains.certificates().due(Queue.REQUEST, Instant.now(), 20))) {
+        keysOfDomain(check.domain()).next().ifPresent(key -> waiting.add(check.domain()));
+      }
+    }
+    // Read last, since a check reports its failure before it leaves the queue.
+    List<AcmeCertificate> all = new ArrayList<>(AcmeReport.read(sharedStore).certificates());
+    all.replaceAll(one -> one.withNextKey(waiting.remove(one.owner())));
+    waiting.forEach(
+        name -> all.add(AcmeCertificate.without(name, Optional.empty()).withNextKey(true)));
+    return new AcmeStatus(account.url(), isPending, all);
   }
 
   /** Requests a rollover of the account's key, or a new account. */
@@ -119,7 +137,7 @@ public final class AcmeControl {
   public void retry(Optional<String> domain) throws IOException, InterruptedException {
     retry(keysOf(domain));
     if (domain.isEmpty()) {
-      for (AcmeReport.AcmeCertificate listed : AcmeReport.read(sharedStore).certificates()) {
+      for (AcmeCertificate listed : AcmeReport.read(sharedStore).certificates()) {
         if (listed.belongsToDomain() && listed.error().isPresent()) {
           retry(keysOfDomain(listed.owner()));
         }
@@ -138,9 +156,7 @@ public final class AcmeControl {
       await(
           domains
               .certificates()
-              .schedule(
-                  new CertificateCheck(
-                      CertificateCheck.Queue.REQUEST, Instant.now(), entries.domain(), 0)));
+              .schedule(new CertificateCheck(Queue.REQUEST, Instant.now(), entries.domain(), 0)));
     }
   }
 

@@ -74,15 +74,21 @@ final class AcmeFailureLimiter {
    * Records a failure.
    *
    * @param notBefore the earliest retry, if the CA named one (RFC 8555 6.6)
+   * @param life what is left of the current certificate's life; the delay must not use it up
    */
-  Failures recordFailure(String name, Instant now, Optional<Instant> notBefore, String error)
+  Failures recordFailure(
+      String name, Instant now, Optional<Instant> notBefore, Duration life, String error)
       throws IOException, InterruptedException {
     List<Instant> times = new ArrayList<>(find(name).map(Failures::times).orElse(List.of()));
     times.add(now);
     times = times.subList(Math.max(0, times.size() - DELAYS.size()), times.size());
+    Duration delay = DELAYS.get(times.size() - 1);
+    if (life.compareTo(Duration.ZERO) > 0) {
+      delay = Comparators.min(delay, Comparators.max(Duration.ofHours(1), life.dividedBy(4)));
+    }
     Instant retryAt =
         Comparators.max(
-            now.plus(DELAYS.get(times.size() - 1)),
+            now.plus(delay),
             Comparators.min(notBefore.orElse(now), now.plus(MAX_WAIT).minus(DELAYS.get(0))));
     StringBuilder text = new StringBuilder().append(retryAt.getEpochSecond());
     times.forEach(time -> text.append('\n').append(time.getEpochSecond()));

@@ -53,6 +53,11 @@ public record AcmeReport(List<AcmeCertificate> certificates) {
       return new AcmeCertificate(owner, Optional.empty(), error, Optional.empty());
     }
 
+    AcmeCertificate withNextKey(boolean isPending) {
+      Optional<String> text = nextKey.or(() -> Optional.of("a new key is not yet in use"));
+      return new AcmeCertificate(owner, expires, error, text.filter(any -> isPending));
+    }
+
     /** One line for an operator. */
     public String describe() {
       return owner

@@ -147,7 +147,7 @@ final class CertificateRenewer {
     } catch (ClusterUnavailableException e) {
       throw e;
     } catch (IOException | AcmeException | RuntimeException e) {
-      return Optional.of(recordFailure(List.of(AcmeReport.ACCOUNT), now, e));
+      return Optional.of(recordFailure(List.of(AcmeReport.ACCOUNT), now, now, e));
     }
   }
 
@@ -232,7 +232,8 @@ final class CertificateRenewer {
               new NextKey(
                   PemCodec.newKeys(PemCodec.typeOf(current.get().leaf().getPublicKey())), false));
         }
-        failures = Optional.of(recordFailure(names, now, e));
+        Instant expiry = current.map(one -> one.leaf().getNotAfter().toInstant()).orElse(now);
+        failures = Optional.of(recordFailure(names, now, expiry, e));
       }
     }
     return new Checked(
@@ -266,7 +267,7 @@ final class CertificateRenewer {
     return wrongClockUntilByName.get(firstName);
   }
 
-  private Failures recordFailure(List<String> names, Instant now, Exception failure)
+  private Failures recordFailure(List<String> names, Instant now, Instant expiry, Exception failure)
       throws IOException, InterruptedException {
     requireResponsible();
     Optional<Instant> retryAfter =
@@ -279,7 +280,8 @@ final class CertificateRenewer {
             ? Throwables.getRootCause(failure).toString()
             : failure.getMessage();
     log.warn("ACME request for {} failed: {}", String.join(", ", names), error);
-    return failureLimiter.recordFailure(names.get(0), now, retryAfter, error);
+    return failureLimiter.recordFailure(
+        names.get(0), now, retryAfter, Duration.between(now, expiry), error);
   }
 
   /**

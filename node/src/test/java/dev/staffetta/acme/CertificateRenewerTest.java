@@ -10,6 +10,7 @@ import dev.staffetta.acme.AcmeReport.AcmeCertificate;
 import dev.staffetta.config.AcmeSettings;
 import dev.staffetta.dnsrecords.PublishedTlsa;
 import dev.staffetta.relay.route.ZoneServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -129,7 +130,7 @@ class CertificateRenewerTest {
   }
 
   /** Intercepts writes to the certificate store. */
-  private interface Kept {
+  interface Kept {
     void change(Runnable write) throws BlockingCertificateStore.ClusterUnavailableException;
   }
 
@@ -160,7 +161,7 @@ class CertificateRenewerTest {
         AcmeSettings.KeyType.ECDSA);
   }
 
-  private static BlockingCertificateStore store(Map<String, String> all, Kept kept) {
+  static BlockingCertificateStore store(Map<String, String> all, Kept kept) {
     return new BlockingCertificateStore() {
       @Override
       public Optional<String> read(String name) {
@@ -391,6 +392,57 @@ class CertificateRenewerTest {
   }
 
   @Test
+  void retriesKeepUpWithAShortLivedCertificateUnlessTheCaSaysToWait() throws Exception {
+    pebble.close();
+    pebble =
+        Pebble.startBelieving(
+            Files.createDirectory(directory.resolve("day")), zone, Duration.ofDays(1));
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      keeper(authority, all, Runnable::run).renewIfNeeded();
+      Instant expiry = certificate(all).getNotAfter().toInstant();
+      authority.breakDown("/order-plz");
+      List<Long> delays = new ArrayList<>();
+      Instant next = expiry.minus(Duration.ofMinutes(442));
+      for (int failure = 0; failure < 10; failure++) {
+        Instant now = next;
+        next = keeper(authority, all, Runnable::run, () -> now).renewIfNeeded(names).next();
+        delays.add(Duration.between(now, next).toMinutes());
+      }
+      assertThat(delays).containsExactly(2L, 20L, 60L, 90L, 67L, 60L, 60L, 60L, 60L, 1440L);
+
+      authority.breakDown("none");
+      authority.rateLimit(Duration.ofDays(3));
+      control(authority, all).retry(Optional.empty());
+      clockOffset = Duration.ofHours(20);
+      assertThat(keeper(authority, all, Runnable::run).renewIfNeeded(names).next())
+          .isAfter(expiry.plus(Duration.ofDays(1)));
+    }
+  }
+
+  @Test
+  void theStatusShowsANewKeyUntilItIsInUseThoughNoLeaderReportsIt() throws Exception {
+    Map<String, String> all = new ConcurrentHashMap<>();
+    try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
+      CertificateRenewer renewer = keeper(authority, all, Runnable::run);
+      AcmeReport.update(store(all, Runnable::run), renewer.renewIfNeeded(names).state());
+      AcmeControl control = control(authority, all);
+
+      control.replaceKey(Optional.empty(), KeyAction.NOW);
+      assertThat(control.status().certificates())
+          .singleElement()
+          .extracting(AcmeCertificate::describe)
+          .asString()
+          .contains("(nodes): valid until", "new key");
+
+      renewer.renewIfNeeded();
+      assertThat(control.status().certificates())
+          .singleElement()
+          .matches(one -> one.nextKey().isEmpty());
+    }
+  }
+
+  @Test
   void aFormerLeadersFailureDoesNotDelayItsSuccessor() throws Exception {
     Map<String, String> all = new ConcurrentHashMap<>();
     try (RecordingAcmeProxy authority = RecordingAcmeProxy.start(pebble)) {
@@ -610,7 +662,7 @@ class CertificateRenewerTest {
     return new AcmeControl(
         settings(authority),
         store(all, Runnable::run),
-        null,
+        new HostedDomains(null, null, null, () -> false),
         () -> CompletableFuture.completedStage(tlsa));
   }
 

@@ -6,13 +6,29 @@ import com.google.common.base.Splitter;
 import dev.staffetta.config.AcmeSettings.KeyType;
 import dev.staffetta.dnsrecords.PublishedTlsa;
 import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DaneRolloverTest {
   private static final PublicKey OLD = PemCodec.newKeys(KeyType.ECDSA).getPublic();
+
+  @Test
+  void aClockThatIsBehindForOneCheckDoesNotShortenTheWait() throws Exception {
+    BlockingCertificateStore store = CertificateRenewerTest.store(new HashMap<>(), Runnable::run);
+    DaneRollover published = new DaneRollover(List.of("a record"), List.of(), true);
+    Instant start = Instant.parse("2027-01-01T00:00:00Z");
+
+    for (int days : List.of(0, -3, 1)) {
+      assertThat(published.usableFrom(store, OLD, start.plus(Duration.ofDays(days))))
+          .contains(start.plus(Duration.ofDays(2)));
+    }
+  }
 
   @ParameterizedTest
   @CsvSource({

@@ -50,19 +50,17 @@ class DomainCertificateRenewerTest {
               all.listing(), new DomainCertificateStore(running.store()), this::lookUp, () -> true);
       BlockingCertificateStore shared =
           BlockingCertificateStore.of(running.mail().certificateStore());
+      AcmeSettings settings =
+          new AcmeSettings(
+              Optional.of(authority.directory()),
+              Optional.empty(),
+              AcmeSettings.Challenge.HTTP_01,
+              Optional.empty(),
+              Optional.of(authority.ca(directory)),
+              AcmeSettings.KeyType.RSA);
       DomainCertificateRenewer renewer =
           new DomainCertificateRenewer(
-              new AcmeSettings(
-                  Optional.of(authority.directory()),
-                  Optional.empty(),
-                  AcmeSettings.Challenge.HTTP_01,
-                  Optional.empty(),
-                  Optional.of(authority.ca(directory)),
-                  AcmeSettings.KeyType.RSA),
-              shared,
-              domains,
-              () -> true,
-              () -> Instant.now().plus(clockOffset));
+              settings, shared, domains, () -> true, () -> Instant.now().plus(clockOffset));
       DomainCertificateLoader loader = new DomainCertificateLoader(domains);
 
       renewer.renewDue();
@@ -136,6 +134,18 @@ class DomainCertificateRenewerTest {
           .singleElement()
           .asString()
           .contains(SERVED, "none of its host names");
+
+      // The report has no room for most domains.
+      shared.delete(AcmeEntryNames.REPORT);
+      AcmeControl control =
+          new AcmeControl(
+              settings, shared, domains, () -> CompletableFuture.completedStage(List.of()));
+      control.replaceKey(Optional.of(SERVED), AcmeControl.KeyAction.NOW);
+      assertThat(control.status().certificates())
+          .singleElement()
+          .extracting(AcmeReport.AcmeCertificate::describe)
+          .asString()
+          .contains(SERVED, "new key");
     }
   }
 
