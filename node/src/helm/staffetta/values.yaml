@@ -47,8 +47,6 @@ service:
 
 # How long a pod goes on serving before it stops. The load balancer's health check must notice within this time.
 preStopSeconds: 35
-# The time until Kubernetes kills a pod, including preStopSeconds.
-terminationGracePeriodSeconds: 90
 
 # A Secret of type kubernetes.io/tls with the certificate for hostName. Renewals need no restart. Empty: self-signed
 # certificates, unless 'settings' turns ACME on.

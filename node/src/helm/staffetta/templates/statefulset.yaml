@@ -5,12 +5,8 @@
 {{- fail "a pod is not ready, so a rolling update could cost a quorum; wait, or set updateStrategy=OnDelete and run rolling-update" }}
 {{- end }}
 {{- end }}
-{{- /* With --reuse-values, an installation from an earlier chart lacks these. */}}
+{{- /* With --reuse-values, an installation from an earlier chart lacks this value. */}}
 {{- $preStop := .Values.preStopSeconds | default 35 | int }}
-{{- $grace := .Values.terminationGracePeriodSeconds | default 90 | int }}
-{{- if lt $grace (add $preStop 30) }}
-{{- fail "terminationGracePeriodSeconds must be at least preStopSeconds + 30, so that a node can shut down" }}
-{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -35,7 +31,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ $grace }}
+      terminationGracePeriodSeconds: {{ add $preStop 55 }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
