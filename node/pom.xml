@@ -231,7 +231,7 @@
                     </data>
                     <data>
                       <type>directory</type><src>${project.build.directory}/staffetta</src>
-                      <includes>README.md,CONTRIBUTING.md,SECURITY.md,LICENSE,THIRD-PARTY-NOTICES.md,licenses/**,docs/**/*.md,docs/images/*</includes>
+                      <includes>README.md,CHANGELOG.md,CONTRIBUTING.md,SECURITY.md,LICENSE,THIRD-PARTY-NOTICES.md,licenses/**,docs/**/*.md,docs/images/*</includes>
                       <mapper><type>perm</type><prefix>/usr/share/doc/staffetta</prefix><filemode>644</filemode></mapper>
                     </data>
                     <data>

@@ -29,7 +29,7 @@
     </fileSet>
     <fileSet>
       <directory>..</directory><outputDirectory>.</outputDirectory>
-      <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include>
+      <includes><include>README.md</include><include>CHANGELOG.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include>
         <include>LICENSE</include><include>THIRD-PARTY-NOTICES.md</include><include>docs/**</include></includes>
     </fileSet>
     <fileSet>
