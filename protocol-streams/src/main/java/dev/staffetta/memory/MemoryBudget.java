@@ -259,8 +259,9 @@ public final class MemoryBudget {
     return requestBytesOf(account) + bytes <= requestLimitInBytes() + lightReserve();
   }
 
-  synchronized boolean hasRequestRoom(String account, long bytes) {
-    return fits(MemoryUse.HTTP, account, bytes);
+  /** Whether requests may grow by so much in one account, and by so much in the whole node. */
+  synchronized boolean hasRequestRoom(String account, long bytes, long nodeBytes) {
+    return fits(MemoryUse.HTTP, account, bytes, nodeBytes);
   }
 
   /** Returns whether any cache became smaller. */
@@ -300,7 +301,7 @@ public final class MemoryBudget {
     return limitInBytes / 16;
   }
 
-  private static long accountShareOf(long bytes) {
+  static long accountShareOf(long bytes) {
     return bytes * 3 / 4;
   }
 
@@ -313,6 +314,10 @@ public final class MemoryBudget {
   }
 
   private boolean fits(MemoryUse use, String account, long bytes) {
+    return fits(use, account, bytes, bytes);
+  }
+
+  private boolean fits(MemoryUse use, String account, long bytes, long nodeBytes) {
     if (bytes <= 0) {
       return true;
     }
@@ -326,7 +331,7 @@ public final class MemoryBudget {
     }
     if (use == MemoryUse.HTTP
         && (!isWithinRequestShare(account, bytes)
-            || bytesOfRequests + bytes > limitInBytes / 4 * 3)) {
+            || bytesOfRequests + nodeBytes > limitInBytes / 4 * 3)) {
       return false;
     }
     // Charges alone must not stop all work, as far as the overdraft allows.
@@ -340,7 +345,8 @@ public final class MemoryBudget {
             > accountShareOf(reservable)) {
       return false;
     }
-    return reservedBytes.get() + bytes <= reservable && accountBytes <= accountShareOf(reservable);
+    return reservedBytes.get() + nodeBytes <= reservable
+        && accountBytes <= accountShareOf(reservable);
   }
 
   /**

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -36,7 +35,9 @@ public final class RequestGate {
   private final Set<RequestMemory> holders = ConcurrentHashMap.newKeySet();
 
   private final Executor later;
-  private final AtomicLong bytesOfWaiters = new AtomicLong();
+
+  /** What waiting requests keep, by owner. Guarded by this object's lock. */
+  private final Map<String, Long> bytesOfWaiters = new HashMap<>();
 
   public RequestGate(MemoryBudget budget) {
     this(budget, Ticker.systemTicker(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
@@ -61,8 +62,7 @@ public final class RequestGate {
 
   /** Waits for a reservation. What the request already uses is charged meanwhile. */
   CompletionStage<Reservation> await(String owner, long bytes, long usedBytes) {
-    if (bytesOfWaiters.addAndGet(usedBytes) > budget.limitInBytes() / 16) {
-      bytesOfWaiters.addAndGet(-usedBytes);
+    if (!addWaiter(owner, usedBytes)) {
       return CompletableFuture.failedStage(busy());
     }
     budget.charge(MemoryUse.HTTP, usedBytes);
@@ -71,14 +71,14 @@ public final class RequestGate {
     makeRoomUntil(result, owner, bytes);
     return result.whenComplete(
         (reserved, failure) -> {
-          bytesOfWaiters.addAndGet(-usedBytes);
+          removeWaiter(owner, usedBytes);
           budget.charge(MemoryUse.HTTP, -usedBytes);
         });
   }
 
   /** Aborts slow clients' requests until the bytes fit. */
   void makeRoom(String owner, long bytes) {
-    evictUntil(() -> budget.hasRequestRoom(owner, bytes), victimsFor(owner, bytes));
+    evictFor(owner, bytes, () -> budget.hasRequestRoom(owner, bytes, bytes));
   }
 
   void hold(RequestMemory request, boolean hasReservation) {
@@ -93,16 +93,49 @@ public final class RequestGate {
     return budget.refuse(0);
   }
 
+  private synchronized boolean addWaiter(String owner, long bytes) {
+    long limit = budget.limitInBytes() / 16;
+    long own = bytesOfWaiters.getOrDefault(owner, 0L) + bytes;
+    long all = bytesOfWaiters.values().stream().reduce(bytes, Long::sum);
+    if (all > limit || own > MemoryBudget.accountShareOf(limit)) {
+      return false;
+    }
+    bytesOfWaiters.put(owner, own);
+    return true;
+  }
+
+  private synchronized void removeWaiter(String owner, long bytes) {
+    bytesOfWaiters.merge(owner, -bytes, Long::sum);
+    bytesOfWaiters.remove(owner, 0L);
+  }
+
   /** Each round ends when the budget has handed the freed memory to a waiter. */
   private void makeRoomUntil(CompletableFuture<?> admitted, String owner, long bytes) {
     later.execute(
         () -> {
           if (!admitted.isDone()) {
             int waiting = budget.waitingTasks();
-            evictUntil(() -> budget.waitingTasks() < waiting, victimsFor(owner, bytes));
+            evictFor(owner, bytes, () -> budget.waitingTasks() < waiting);
             makeRoomUntil(admitted, owner, bytes);
           }
         });
+  }
+
+  /** Aborts nothing unless the possible victims together make room. */
+  private void evictFor(String owner, long bytes, BooleanSupplier hasRoom) {
+    if (hasRoom.getAsBoolean()) {
+      return;
+    }
+    Predicate<RequestMemory> mayEvict = victimsFor(owner, bytes);
+    long own = 0;
+    long all = 0;
+    for (RequestMemory victim : holders.stream().filter(mayEvict).toList()) {
+      own += victim.owner().equals(owner) ? victim.reservedBytes() : 0;
+      all += victim.reservedBytes();
+    }
+    if (budget.hasRequestRoom(owner, bytes - own, bytes - all)) {
+      evictUntil(hasRoom, mayEvict);
+    }
   }
 
   /** An owner takes from those who hold more, and from its own requests that have stalled. */
@@ -117,9 +150,6 @@ public final class RequestGate {
 
   /** Takes the largest request first, of the account that holds most, in the domain that does. */
   private void evictUntil(BooleanSupplier hasRoom, Predicate<RequestMemory> mayEvict) {
-    if (hasRoom.getAsBoolean()) {
-      return;
-    }
     record Holder(RequestMemory request, String domain, long ownerBytes, long bytes) {}
     Map<String, Long> byDomain = new HashMap<>();
     List<Holder> victims =

@@ -140,6 +140,30 @@ final class RequestGateTest {
   }
 
   @Test
+  void nobodyIsEvictedUnlessThatMakesRoom() {
+    RequestMemory working = holding("a@a", 50);
+    sending("b@b", 20);
+    sending("c@c", 20);
+    pass(WAIT);
+    CompletionStage<Void> waiter = open("d@d").reserve(60 * MB);
+    pass(Duration.ofSeconds(1));
+    assertThat(aborted).isEmpty();
+    working.close();
+    pass(Duration.ofSeconds(1));
+    assertThat(waiter).succeedsWithin(WAIT);
+    assertThat(aborted).hasSize(1);
+  }
+
+  @Test
+  void oneOwnerLeavesOthersTheRightToWait() {
+    holding("a@a", 60);
+    for (int i = 0; i < 8; i++) {
+      assertThat(holding("b@b", 1).reserve(60 * MB)).isNotCompleted();
+    }
+    assertThat(holding("c@c", 1).reserve(60 * MB)).isNotDone();
+  }
+
+  @Test
   void theDomainThatHoldsMostGivesWayToConnections() {
     sending("a@a", 30);
     sending("b@b", 15);
