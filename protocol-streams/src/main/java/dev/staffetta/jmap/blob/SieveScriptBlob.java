@@ -44,9 +44,7 @@ public final class SieveScriptBlob {
                         text -> {
                           ByteString bytes = ByteString.fromString(text, StandardCharsets.UTF_8);
                           return new EmailBlob.OpenBlob(
-                              Optional.of((long) bytes.size()),
-                              "application/sieve",
-                              Source.single(bytes));
+                              bytes.size(), "application/sieve", Source.single(bytes));
                         }));
   }
 }

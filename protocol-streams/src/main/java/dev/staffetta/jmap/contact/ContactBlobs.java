@@ -220,7 +220,7 @@ public final class ContactBlobs {
         .map(
             bytes ->
                 new EmailBlob.OpenBlob(
-                    Optional.of((long) bytes.length),
+                    bytes.length,
                     media.mediaType(),
                     Source.single(ByteString.fromArrayUnsafe(bytes))));
   }

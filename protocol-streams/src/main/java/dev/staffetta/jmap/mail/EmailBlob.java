@@ -45,9 +45,15 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
    * The content of a blob.
    *
    * @param size in bytes, if known without reading everything
+   * @param maxSize the size, or else that of the encoded form
    * @param type {@code message/rfc822}, or the part's declared type
    */
-  public record OpenBlob(Optional<Long> size, String type, Source<ByteString, NotUsed> bytes) {}
+  public record OpenBlob(
+      Optional<Long> size, long maxSize, String type, Source<ByteString, NotUsed> bytes) {
+    public OpenBlob(long size, String type, Source<ByteString, NotUsed> bytes) {
+      this(Optional.of(size), size, type, bytes);
+    }
+  }
 
   /** The blob id of a whole email. */
   static String idOf(ContentId mail) {
@@ -126,8 +132,7 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
     if (partId.isEmpty()) {
       return CompletableFuture.completedStage(
           Optional.of(
-              new OpenBlob(
-                  Optional.of(summary.size()), "message/rfc822", stored.read(0, summary.size()))));
+              new OpenBlob(summary.size(), "message/rfc822", stored.read(0, summary.size()))));
     }
     Optional<BodyPartIds.FoundPart> found = BodyPartIds.find(summary.body(), partId.get());
     if (found.isEmpty()) {
@@ -152,7 +157,7 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
                     .map(
                         file ->
                             new OpenBlob(
-                                Optional.of(file.size()),
+                                file.size(),
                                 TnefAttachments.typeOf(file),
                                 TnefAttachments.bytes(tnef.bytes(), file))));
   }
@@ -163,6 +168,7 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
   private static OpenBlob nestedPartId(OpenBlob message, String id) {
     return new OpenBlob(
         Optional.empty(),
+        message.maxSize(),
         "application/octet-stream",
         message
             .bytes()
@@ -200,6 +206,7 @@ public record EmailBlob(ContentId mail, Optional<String> partId) {
     boolean isIdentity = TransferDecoder.isIdentity(part.encoding());
     return new OpenBlob(
         isIdentity ? Optional.of(part.bodySize()) : Optional.empty(),
+        part.bodySize(),
         part.type().type() + "/" + part.type().subtype(),
         isIdentity ? body : decoded(part, body));
   }

@@ -31,7 +31,7 @@ public final class EmailBlobReader {
     }
     return context
         .memory()
-        .reserve(COPIES * blob.size().orElse(maxBytes))
+        .reserve(COPIES * Math.min(blob.maxSize(), maxBytes))
         .thenCompose(reserved -> collect(context, blob, maxBytes));
   }
 

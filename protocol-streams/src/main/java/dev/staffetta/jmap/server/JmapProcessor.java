@@ -20,6 +20,7 @@ import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AuthorityGuard;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +166,7 @@ public final class JmapProcessor {
           responses.thenCompose(
               before ->
                   isNeeded || !aborted.isDone()
-                      ? call(call, request.using(), before, context)
+                      ? callIfRoom(call, request.using(), before, context)
                       : CompletableFuture.completedStage(before));
     }
     return responses.thenApply(
@@ -178,6 +179,26 @@ public final class JmapProcessor {
 
   private static boolean isMutating(JmapInvocation call) {
     return MUTATING_METHODS.matcher(call.name()).matches();
+  }
+
+  /**
+   * The response to a change is kept whatever its size, so further calls may not start. An implicit
+   * call is exempt, since it completes a change that has taken effect.
+   */
+  private CompletionStage<Responses> callIfRoom(
+      JmapInvocation call, List<String> using, Responses before, JmapCallContext context) {
+    try {
+      if (before.sizeInBytes > 2L * settings.maxResponseSizeInBytes()) {
+        throw responseTooLarge();
+      }
+      if (isMutating(call)) {
+        context.memory().add(0);
+      }
+    } catch (JmapMethodException | Refusal noRoom) {
+      before.invocations.add(error(call, noRoom));
+      return CompletableFuture.completedStage(before);
+    }
+    return call(call, using, before, context);
   }
 
   private CompletionStage<Responses> call(
@@ -282,12 +303,10 @@ public final class JmapProcessor {
           new JmapMethodException(
               "unknownMethod", "no such method in the capabilities listed in using"));
     }
-    // The response to a change is kept whatever its size, so further changes must not start.
-    if (before.sizeInBytes > 2L * settings.maxResponseSizeInBytes()) {
-      return CompletableFuture.failedStage(responseTooLarge());
-    }
     try {
-      context.memory().add(0);
+      if (!isMutating(call)) {
+        context.memory().add(0);
+      }
       ObjectNode arguments = ResultReferenceResolver.resolve(call.arguments(), before.invocations);
       int maxRequestSize = settings.maxRequestSizeInBytes();
       if (ResultReferenceResolver.hasReferences(call.arguments())

@@ -19,9 +19,11 @@ import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.server.JmapProcessor;
 import dev.staffetta.jmap.server.JmapRequest;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
@@ -214,6 +216,20 @@ final class JmapAccountFixture implements AutoCloseable {
   }
 
   JsonNode request(JmapPorts ports, AccountId user, String using, String calls) {
+    return request(processor(ports), user, using, calls);
+  }
+
+  /** Sends a request that has this memory. */
+  JsonNode request(RequestMemory memory, String using, String calls) {
+    return request(
+        processor(ports()).guardedBy(new AuthorityGuard(), memory), account, using, calls);
+  }
+
+  private JmapProcessor processor(JmapPorts ports) {
+    return new JmapProcessor(ports, context.settings(), context.uploads());
+  }
+
+  private JsonNode request(JmapProcessor processor, AccountId user, String using, String calls) {
     JsonNode request =
         json(
             ("{'using': ["
@@ -222,7 +238,7 @@ final class JmapAccountFixture implements AutoCloseable {
                     + calls.replace("'ACCOUNT'", "'" + context.accountId() + "'")
                     + "}")
                 .replace('\'', '"'));
-    return new JmapProcessor(ports, context.settings(), context.uploads())
+    return processor
         .process(JmapRequest.read(request), user, "state")
         .toCompletableFuture()
         .join()

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.jmap.submission.SubmissionScheduler;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.RequestGate;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Language;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -89,6 +92,27 @@ class SubmissionAndPushTest {
     assertThat(responses.at("/2/1/type").asText()).isEqualTo("serverUnavailable");
     assertThat(alice.memory().view(alice.folder("Drafts")).messages().isEmpty()).isTrue();
     assertThat(alice.memory().view(alice.folder("Sent")).messages().isEmpty()).isFalse();
+  }
+
+  @Test
+  void aMessageLeavesDraftsAlthoughItsRequestRunsOutOfMemory() {
+    String calls =
+        """
+        [['EmailSubmission/set', {'accountId': 'ACCOUNT',
+            'create': {'s': {'identityId': '%s', 'emailId': '%s'}},
+            'onSuccessDestroyEmail': ['#s']}, '0'],
+         ['Email/set', {'accountId': 'ACCOUNT'}, '1']]
+        """
+            .formatted(identity(), draft);
+    RequestMemory memory =
+        new RequestGate(new MemoryBudget(2 * RequestMemory.FREE_BYTES, Duration.ZERO)).open();
+    memory.add(RequestMemory.FREE_BYTES);
+
+    JsonNode responses = alice.request(memory, ALL, calls);
+
+    assertThat(responses.at("/0/1/created/s/undoStatus").asText()).isEqualTo("final");
+    assertThat(alice.memory().view(alice.folder("Drafts")).messages().isEmpty()).isTrue();
+    assertThat(responses.at("/2/1/type").asText()).isEqualTo("requestTooLarge");
   }
 
   @Test
