@@ -20,7 +20,6 @@ import java.util.UUID;
 public record CalendarFile(
     Optional<String> name, Optional<String> color, List<CalendarObject> objects, int skipped) {
   private static final int MAX_ELEMENTS = 500_000;
-  private static final int MAX_ITEMS = 200_000;
   private static final int MAX_ZONE_BYTES = 64 << 10;
 
   /** An item with what identifies it. A master's recurrence id is empty, so it sorts first. */
@@ -44,10 +43,6 @@ public record CalendarFile(
     CalendarParser.Result parsed = CalendarParser.parse(file, MAX_ELEMENTS);
     Component calendar = parsed.calendar();
     List<Component> items = CalendarObject.of(calendar).items();
-    if (items.size() > MAX_ITEMS) {
-      throw new InvalidCalendarException(
-          "The file has more than " + MAX_ITEMS + " events; export it in parts");
-    }
     Map<String, Component> zones = zones(calendar);
     Optional<ZoneId> defaultZone = calendar.text("X-WR-TIMEZONE").flatMap(TimeZones::iana);
     Map<String, Map<String, Revision>> byUid = new LinkedHashMap<>();
