@@ -3,26 +3,32 @@ package dev.staffetta.listen;
 import dev.staffetta.async.Stages;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Refusal;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongUnaryOperator;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * Collects one HTTP body or WebSocket message. Beyond its first 64 KiB it reads on only when there
- * is room for all the work on it; an unknown length counts as the maximum. Thread-safe.
+ * is room for all the work on it; for an unknown length it reserves in steps. Thread-safe.
  *
  * <p>A refused body is read to its end and dropped, since a client that is still sending may never
  * see the response.
  */
 public final class BodyReader {
   private static final long MAX_DRAINED_BYTES = 100 << 20;
+
+  /** A request that keeps more might not be allowed to wait, so its next step is the maximum. */
+  private static final long MAX_STEPPED_BYTES = 1 << 20;
 
   private final RequestMemory memory;
   private final long maxBytes;
@@ -33,6 +39,7 @@ public final class BodyReader {
   private final ByteStringBuilder block = new ByteStringBuilder();
 
   private ByteString blocks = ByteString.emptyByteString();
+  private long admittedBytes = RequestMemory.FREE_BYTES;
   private Optional<Refusal> refusal = Optional.empty();
 
   /** See {@link HttpGate#read} and {@link HttpGate#MAY_WAIT}. */
@@ -57,16 +64,29 @@ public final class BodyReader {
             (before, part) -> {
               long size = before + part.size();
               append(part, size);
-              boolean hasBecomeLarge =
-                  before <= RequestMemory.FREE_BYTES && size > RequestMemory.FREE_BYTES;
-              return (hasBecomeLarge && size <= maxBytes
-                      ? reserve(expansion.applyAsLong(length.orElse(maxBytes)))
-                      : Stages.done())
-                  .thenApply(reserved -> size);
+              return admit(size, length).thenApply(reserved -> size);
             },
             materializer)
         .whenComplete((size, failure) -> memory.endTransfer())
         .thenCompose(size -> accept(take()));
+  }
+
+  /** Passes on a body that is not collected, and fails it if its memory is needed for others. */
+  public static Source<ByteString, ?> stream(Source<ByteString, ?> parts, RequestMemory memory) {
+    return parts
+        // The empty part is pulled when the consumer wants more: then it is the client's turn.
+        .mapConcat(part -> List.of(part, ByteString.emptyByteString()))
+        .filter(
+            part -> {
+              memory.recordProgress(part.size(), part.isEmpty());
+              return !part.isEmpty();
+            })
+        .viaMat(KillSwitches.single(), Keep.right())
+        .watchTermination(
+            (upload, end) -> {
+              memory.startTransfer(() -> upload.abort(busy()));
+              return end.whenComplete((done, failure) -> memory.endTransfer());
+            });
   }
 
   /** Reserves for a body that is already here. */
@@ -82,17 +102,21 @@ public final class BodyReader {
         Refusal.Code.TOOBIG, "the body of this request may have at most " + maxBytes + " bytes");
   }
 
-  private CompletionStage<Void> reserve(long bytes) {
-    CompletionStage<Void> reserved;
-    if (mayWait.map(Semaphore::tryAcquire).orElse(true)) {
-      reserved =
-          memory
-              .reserve(bytes)
-              .whenComplete((done, failure) -> mayWait.ifPresent(Semaphore::release));
-    } else {
-      reserved = memory.tryReserve(bytes) ? Stages.done() : CompletableFuture.failedStage(busy());
+  private CompletionStage<Void> admit(long size, OptionalLong length) {
+    long expected =
+        length.orElse(size > MAX_STEPPED_BYTES ? maxBytes : Math.min(2 * size, maxBytes));
+    synchronized (this) {
+      if (size <= admittedBytes || refusal.isPresent()) {
+        return Stages.done();
+      }
+      admittedBytes = expected;
     }
-    return reserved
+    // What has arrived counts during a wait.
+    long kept = length.isPresent() ? 0 : size;
+    memory.endTransfer();
+    memory.addUnconditionally(kept);
+    return reserve(expansion.applyAsLong(expected) - kept)
+        .whenComplete((done, failure) -> memory.addUnconditionally(-kept))
         .thenRun(() -> memory.startTransfer(() -> refuse(busy())))
         .exceptionallyCompose(
             failure -> {
@@ -101,11 +125,19 @@ public final class BodyReader {
             });
   }
 
+  private CompletionStage<Void> reserve(long bytes) {
+    if (mayWait.map(Semaphore::tryAcquire).orElse(true)) {
+      return memory
+          .reserve(bytes)
+          .whenComplete((done, failure) -> mayWait.ifPresent(Semaphore::release));
+    }
+    return memory.tryReserve(bytes) ? Stages.done() : CompletableFuture.failedStage(busy());
+  }
+
   private synchronized void append(ByteString part, long size) {
     memory.recordProgress(part.size(), true);
     if (size > maxBytes) {
       refuse(tooLarge());
-      memory.trim(0);
     } else if (refusal.isEmpty()) {
       block.putBytes(part.toArrayUnsafe());
       if (block.length() >= RequestMemory.FREE_BYTES) {
@@ -117,6 +149,7 @@ public final class BodyReader {
 
   private synchronized void refuse(Refusal reason) {
     refusal = Optional.of(reason);
+    memory.trim(0);
     blocks = ByteString.emptyByteString();
   }
 

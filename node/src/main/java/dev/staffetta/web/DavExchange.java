@@ -38,6 +38,9 @@ record DavExchange(
           RawHeader.create("Content-Security-Policy", "sandbox; default-src 'none'"),
           RawHeader.create("Cache-Control", "no-store"));
 
+  /** A larger body might not be allowed to wait for memory, so it is read only if there is room. */
+  private static final int SMALL_BODY_BYTES = 512 << 10;
+
   /**
    * The body is read before the request's turn: under HTTP/2, the unread bodies of waiting requests
    * would fill the connection's window and block the running ones.
@@ -45,11 +48,8 @@ record DavExchange(
   CompletionStage<HttpResponse> run() {
     login.memory().onClose(ticket::leave);
     return readBody()
-        .thenCompose(
-            body ->
-                ticket
-                    .awaitTurn()
-                    .thenComposeAsync(turn -> handle(body), context.system().executionContext()))
+        .thenCompose(this::awaitTurn)
+        .thenComposeAsync(this::handle, context.system().executionContext())
         .exceptionally(DavServer::errorResponse)
         .thenApply(this::toHttp);
   }
@@ -60,10 +60,22 @@ record DavExchange(
     return HttpGate.read(
             request,
             maxBytes,
-            size -> DavRequest.memoryFor(method, size),
+            size -> size <= SMALL_BODY_BYTES ? size : DavRequest.memoryFor(method, size),
             JmapHttpResponses.bodyTimeout(maxBytes, context),
             Materializer.matFromSystem(context.system()))
         .exceptionallyCompose(failure -> CompletableFuture.failedStage(Refusal.of(failure)));
+  }
+
+  /** In the queue a request holds only its body, since the running ones may need the rest. */
+  private CompletionStage<ByteString> awaitTurn(ByteString body) {
+    CompletableFuture<Void> turn = ticket.awaitTurn().toCompletableFuture();
+    if (!turn.isDone()) {
+      login.memory().trim(0);
+    }
+    long workBytes = DavRequest.memoryFor(request.method().value(), body.size()) - body.size();
+    return turn.thenComposeAsync(
+            started -> login.memory().reserve(workBytes), context.system().executionContext())
+        .thenApply(room -> body);
   }
 
   private CompletionStage<DavResponse> handle(ByteString body) {

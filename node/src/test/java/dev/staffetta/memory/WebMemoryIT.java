@@ -117,6 +117,17 @@ final class WebMemoryIT {
   }
 
   @Test
+  void aBurstOfCardsOnOneConnectionIsQueued(SmallHeapNode node) throws Exception {
+    WebUser user = USERS.get(WebUser.Transport.HTTP_2.ordinal());
+    String put =
+        "PUT $BOOK/burst BEGIN:VCARD~VERSION:3.0~UID:burst~FN:B~NOTE:<<1400*$LINE~ >>x~END:VCARD~";
+    WebUser.Request request = user.prepare(new WebLoad("", 1, "", put));
+    assertThat(user.send(request, 0)).startsWith("201");
+    assertThat(node.runAtOnce(60, index -> user.send(request, index)))
+        .allMatch(outcome -> outcome.startsWith("204"));
+  }
+
+  @Test
   void clientsThatStallDoNotLockOthersOut(SmallHeapNode node) throws Exception {
     WebUser stalling = USERS.get(0);
     WebUser other = USERS.get(1);
