@@ -20,8 +20,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /**
  * {@code /calendar/OPERATION}: webmail's calendar. Only a browser session is admitted, whose cookie
@@ -96,7 +94,6 @@ final class CalendarRoute extends JmapRoute {
     return json;
   }
 
-  /** An export counts as running only once its body is read, which never happens for HEAD. */
   private CompletionStage<HttpResponse> export(WebLogin login, HttpRequest request) {
     AccountId user = login.account();
     return portsOf(login)
@@ -105,19 +102,11 @@ final class CalendarRoute extends JmapRoute {
         .thenApply(
             file -> {
               HttpGate.keepUntilSent(login.memory());
-              Source<ByteString, ?> content =
-                  Source.lazySource(
-                      () -> {
-                        Runnable release = exportLimiter.acquire(user);
-                        return file.content()
-                            .watchTermination(
-                                (unused, end) ->
-                                    end.whenComplete((done, failure) -> release.run()));
-                      });
+              exportLimiter.acquire(user, login.memory());
               return HttpResponse.create()
                   .withEntity(
                       HttpEntities.createChunked(
-                          ContentTypes.parse("text/calendar; charset=utf-8"), content))
+                          ContentTypes.parse("text/calendar; charset=utf-8"), file.content()))
                   .addHeader(
                       RawHeader.create(
                           "Content-Disposition", JmapDownloadRoute.disposition(file.name())))

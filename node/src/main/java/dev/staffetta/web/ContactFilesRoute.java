@@ -182,6 +182,7 @@ final class ContactFilesRoute extends JmapRoute {
   }
 
   private CompletionStage<HttpResponse> export(WebLogin login, ContactAccount account, String id) {
+    exports.acquire(account.user(), login.memory());
     HttpGate.keepUntilSent(login.memory());
     Optional<CollectionInfo> book = account.book(id).map(VisibleCollection::info);
     if (book.isPresent()) {
@@ -196,25 +197,16 @@ final class ContactFilesRoute extends JmapRoute {
                 download(account, card.index().title(), new Selection.WithIds(List.of(card.id()))));
   }
 
-  /** An export counts as running only once its body is read, which never happens for HEAD. */
   private HttpResponse download(ContactAccount account, String name, Selection selection) {
     Source<ByteString, ?> cards =
-        Source.lazySource(
-            () -> {
-              Runnable release = exports.acquire(account.user());
-              return Slice.stream(
-                      cursor ->
-                          account
-                              .groupware()
-                              .read(account.user(), account.owner(), selection, cursor))
-                  .map(
-                      card ->
-                          card.body().takeRight(1).utf8String().equals("\n")
-                              ? card.body()
-                              : card.body().concat(LINE_END))
-                  .watchTermination(
-                      (unused, end) -> end.whenComplete((done, failure) -> release.run()));
-            });
+        Slice.stream(
+                cursor ->
+                    account.groupware().read(account.user(), account.owner(), selection, cursor))
+            .map(
+                card ->
+                    card.body().takeRight(1).utf8String().equals("\n")
+                        ? card.body()
+                        : card.body().concat(LINE_END));
     return HttpResponse.create()
         .withEntity(
             HttpEntities.createChunked(ContentTypes.parse("text/vcard; charset=utf-8"), cards))

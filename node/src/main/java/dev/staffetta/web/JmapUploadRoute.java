@@ -54,12 +54,8 @@ final class JmapUploadRoute extends JmapRoute {
                                                     .map(CompletableFuture::completedStage)
                                                     .orElseGet(
                                                         () ->
-                                                            uploadLimiter.run(
-                                                                login.account(),
-                                                                () ->
-                                                                    storeUpload(
-                                                                        login, accountId,
-                                                                        request))))))));
+                                                            storeUpload(
+                                                                login, accountId, request)))))));
   }
 
   /** Empty if the user may add mail or contacts to the account. */
@@ -91,6 +87,7 @@ final class JmapUploadRoute extends JmapRoute {
 
   private CompletionStage<HttpResponse> storeUpload(
       WebLogin login, String accountId, HttpRequest request) {
+    uploadLimiter.acquire(login.account(), login.memory());
     HttpGate.allowStreaming(request);
     RequestEntity entity = request.entity();
     UploadHandler uploads = portsOf(login).uploads();

@@ -4,7 +4,6 @@ import dev.staffetta.listen.HttpGate;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.archive.ZipExport;
 import dev.staffetta.model.AccountId;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -12,7 +11,6 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /** {@code /jmap/export/ACCOUNT}: the account's own mail, contacts and calendars as a ZIP file. */
 final class MailExportRoute extends JmapRoute {
@@ -41,23 +39,14 @@ final class MailExportRoute extends JmapRoute {
                             portsOf(login).export().thenApply(frames -> response(login, frames)))));
   }
 
-  /** An export counts as running only once its body is read, which never happens for HEAD. */
   private HttpResponse response(WebLogin login, Source<Frame, NotUsed> frames) {
     AccountId account = login.account();
     HttpGate.keepUntilSent(login.memory());
-    Source<ByteString, ?> zip =
-        Source.lazyCompletionStageSource(
-            () ->
-                running.run(
-                    account,
-                    (Runnable ended) ->
-                        CompletableFuture.completedStage(
-                            ZipExport.of(frames)
-                                .watchTermination(
-                                    (unused, end) ->
-                                        end.whenComplete((done, failure) -> ended.run())))));
+    running.acquire(account, login.memory());
     return HttpResponse.create()
-        .withEntity(HttpEntities.createChunked(MediaTypes.APPLICATION_ZIP.toContentType(), zip))
+        .withEntity(
+            HttpEntities.createChunked(
+                MediaTypes.APPLICATION_ZIP.toContentType(), ZipExport.of(frames)))
         .addHeader(
             RawHeader.create(
                 "Content-Disposition", JmapDownloadRoute.disposition(account.address() + ".zip")))

@@ -87,6 +87,8 @@ final class PublishedCalendarRoute extends WebRoute {
       return response.withEntity(HttpEntities.createChunked(CALENDAR, Source.empty()));
     }
     RequestMemory memory = HttpGate.memoryOf(request);
+    // Apart from the account itself, which its subscribers must not lock out.
+    memory.setOwner("feeds of " + calendar.id().account().key());
     HttpGate.keepUntilSent(memory);
     return limiter
         .admitDownload(client(request), calendar.id().account(), calendar.sizeInBytes())

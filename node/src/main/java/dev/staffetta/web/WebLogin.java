@@ -23,7 +23,7 @@ public final class WebLogin {
   private final Optional<Long> recheckAtNanos;
   private final boolean isBrowserSession;
   private final AuthorityGuard guard;
-  private final RequestMemory memory;
+  private final Optional<RequestMemory> memory;
 
   /**
    * Creates a login for verified credentials.
@@ -38,7 +38,7 @@ public final class WebLogin {
         session.recheckAfter().map(interval -> System.nanoTime() + interval.toNanos());
     this.isBrowserSession = isBrowserSession;
     this.guard = new AuthorityGuard();
-    this.memory = RequestMemory.unlimited();
+    this.memory = Optional.empty();
   }
 
   private WebLogin(WebLogin shared, RequestMemory memory) {
@@ -47,7 +47,7 @@ public final class WebLogin {
     this.recheckAtNanos = shared.recheckAtNanos;
     this.isBrowserSession = shared.isBrowserSession;
     this.guard = shared.guard;
-    this.memory = memory;
+    this.memory = Optional.of(memory);
   }
 
   /** This login for one request, whose memory then counts as the account's. */
@@ -57,7 +57,7 @@ public final class WebLogin {
   }
 
   RequestMemory memory() {
-    return memory;
+    return memory.orElseGet(RequestMemory::unlimited);
   }
 
   public AccountId account() {
