@@ -24,17 +24,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpCharset;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Serves the {@link RouteTable}: finds a request's entry, authenticates, authorizes, reads the
@@ -261,16 +260,14 @@ final class AdminDispatcher extends AllDirectives {
             failure -> {
               throw unreadable(request, failure);
             })
-        .thenCompose(
+        .thenAccept(
             body -> {
               Payload declared = request.operation().request();
               if (declared instanceof Payload.None || declared instanceof Payload.Bytes) {
                 request.setBytes(body);
-                return CompletableFuture.completedStage(null);
+              } else {
+                request.setText(decode(body, request));
               }
-              return decode(
-                      HttpEntities.create(request.http().entity().getContentType(), body), request)
-                  .thenAccept(request::setText);
             });
   }
 
@@ -292,17 +289,14 @@ final class AdminDispatcher extends AllDirectives {
   }
 
   /** Clients often declare UTF-8 for a file that they have not looked into. */
-  private static CompletionStage<String> decode(HttpEntity.Strict entity, AdminRequest request) {
+  private static String decode(ByteString body, AdminRequest request) {
     boolean isCsv =
         request.operation().request() instanceof Payload.Text text
             && text.mediaType().equals("text/csv");
-    return isCsv
-            && entity
-                .getContentType()
-                .getCharsetOption()
-                .orElse(HttpCharsets.UTF_8)
-                .equals(HttpCharsets.UTF_8)
-        ? CompletableFuture.completedStage(CsvEncoding.decode(entity.getData().toArray()))
-        : Unmarshaller.entityToString().unmarshal(entity, request.materializer());
+    HttpCharset charset =
+        request.http().entity().getContentType().getCharsetOption().orElse(HttpCharsets.UTF_8);
+    return isCsv && charset.equals(HttpCharsets.UTF_8)
+        ? CsvEncoding.decode(body.toArray())
+        : body.decodeString(charset.nioCharset());
   }
 }

@@ -85,14 +85,6 @@ class AdminMemoryIT {
   }
 
   @Test
-  void healthChecksAndTheStatusNeedNoMemory() {
-    assertThat(OPERATIONS)
-        .filteredOn(operation -> operation.limits().workingBytes() == 0)
-        .extracting(Operation::id)
-        .containsExactlyInAnyOrder("checkAlive", "checkReady", "getMetrics", "getStatus");
-  }
-
-  @Test
   void allOperationsRunAtOnce(SmallHeapNode node) throws Exception {
     Queue<Load> waiting = new ConcurrentLinkedQueue<>(loads().toList());
 

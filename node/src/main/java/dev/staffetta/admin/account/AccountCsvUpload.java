@@ -4,6 +4,7 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.csv.CsvEncoding;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.ports.Directory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.function.Function;
 final class AccountCsvUpload {
   static final int EXPANSION = 10;
   static final int MAX_SIZE_IN_BYTES = 4 * 1024 * 1024;
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final int MAX_LINES = 50_000;
 
   /** An invalid line as an object and as JSON, however short it is. */

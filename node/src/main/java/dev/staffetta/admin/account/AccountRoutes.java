@@ -74,6 +74,7 @@ public final class AccountRoutes implements Routes {
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
               AccountCsvUpload.EXPANSION,
               AccountCsvUpload.TOO_LARGE)
+          .timeout(AccountCsvUpload.TIMEOUT)
           .returnsList(AccountBatchReader.Batch.class);
 
   public static final Operation<BodyPublisher, AccountCsvPreview> PREVIEW_ACCOUNT_CSV =
@@ -92,6 +93,7 @@ public final class AccountRoutes implements Routes {
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
               AccountCsvUpload.EXPANSION,
               AccountCsvUpload.TOO_LARGE)
+          .timeout(AccountCsvUpload.TIMEOUT)
           .returns(AccountCsvPreview.class);
 
   public static final Operation<NewAccountBody, Void> ADD_ACCOUNT =

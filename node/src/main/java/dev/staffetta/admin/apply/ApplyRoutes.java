@@ -115,6 +115,7 @@ public final class ApplyRoutes implements Routes {
                         blocking))
         .thenApply(
             steps -> {
+              request.memory().trim(APPLY.limits().workingBytes());
               request.audit("steps", steps.size());
               ApplyResult.checkRemovals(steps.stream().map(Step::change).toList(), maxRemovals)
                   .ifPresent(

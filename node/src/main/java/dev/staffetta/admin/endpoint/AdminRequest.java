@@ -1,6 +1,7 @@
 package dev.staffetta.admin.endpoint;
 
 import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.listen.BodyReader;
 import dev.staffetta.listen.HttpGate;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
@@ -177,7 +178,7 @@ public final class AdminRequest {
     if (!operation().streamsBody()) {
       throw undeclared("a streamed body");
     }
-    return http.entity().withoutSizeLimit().getDataBytes();
+    return BodyReader.stream(http.entity().withoutSizeLimit().getDataBytes(), memory());
   }
 
   public Materializer materializer() {
@@ -216,6 +217,13 @@ public final class AdminRequest {
     return caller.isOperator()
         ? CompletableFuture.completedStage(null)
         : services.supplier(AccessControl.class).get().requireAuthorityOver(caller, other);
+  }
+
+  /** See {@link AccessControl#originalIssuerOf}. */
+  CompletionStage<Caller> originalIssuer() {
+    return caller.kind() == Caller.Kind.TOKEN
+        ? services.supplier(AccessControl.class).get().originalIssuerOf(caller)
+        : CompletableFuture.completedStage(caller);
   }
 
   /** See {@link AccessControl#requireTargets}. */

@@ -1,9 +1,12 @@
 package dev.staffetta.admin.endpoint;
 
+import com.google.common.primitives.Ints;
 import dev.staffetta.listen.HttpGate;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DirectoryListing;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
@@ -21,27 +24,9 @@ public final class RequestAdmission {
    * @return refused with TOOBIG or UNAVAILABLE
    */
   public static CompletionStage<ByteString> admit(AdminRequest request, long defaultMaxBytes) {
-    Operation<?, ?> operation = request.operation();
-    MemoryLimits limits = operation.limits();
-    RequestMemory memory = request.memory();
-    Caller caller = request.caller();
-    // All of a tenant's tokens and administrators have one share.
-    memory.setOwner(
-        caller.isOperator()
-            ? "operators"
-            : caller.domains().stream().findFirst().map("administrators of @"::concat).orElse(""));
-    if (operation.streamsBody()) {
-      HttpGate.allowStreaming(request.http());
-    }
-    if (operation.streamsBody() || operation.request() instanceof Payload.None) {
-      return memory.reserve(limits.workingBytes()).thenApply(room -> ByteString.emptyByteString());
-    }
-    return HttpGate.read(
-        request.http(),
-        operation.maxBodyBytes(defaultMaxBytes),
-        length -> length * limits.expansion() + limits.workingBytes(),
-        operation.timeout().orElse(BODY_TIMEOUT),
-        request.materializer());
+    return ownerOf(request)
+        .thenAccept(request.memory()::setOwner)
+        .thenCompose(named -> read(request, defaultMaxBytes));
   }
 
   /**
@@ -58,5 +43,54 @@ public final class RequestAdmission {
       request.memory().require(response.entity().getContentLengthOption().orElseThrow());
     }
     return response;
+  }
+
+  /**
+   * A tenant's tokens share with their issuer. Operators have a share for each operation, so that a
+   * small request gets the reserve for light accounts even during a backup.
+   */
+  private static CompletionStage<String> ownerOf(AdminRequest request) {
+    return request.caller().isOperator()
+        ? CompletableFuture.completedStage("operators: " + request.operation().id())
+        : request
+            .originalIssuer()
+            .thenApply(
+                issuer ->
+                    issuer.domains().stream()
+                        .findFirst()
+                        .map("administrators of @"::concat)
+                        .orElse(""));
+  }
+
+  private static CompletionStage<ByteString> read(AdminRequest request, long defaultMaxBytes) {
+    Operation<?, ?> operation = request.operation();
+    MemoryLimits limits = operation.limits();
+    if (operation.streamsBody()) {
+      HttpGate.allowStreaming(request.http());
+    }
+    if (operation.streamsBody() || operation.request() instanceof Payload.None) {
+      return request
+          .memory()
+          .reserve(workingBytes(request))
+          .thenApply(room -> ByteString.emptyByteString());
+    }
+    return HttpGate.read(
+        request.http(),
+        operation.maxBodyBytes(defaultMaxBytes),
+        length -> length * limits.expansion() + limits.workingBytes(),
+        operation.timeout().orElse(BODY_TIMEOUT),
+        request.materializer());
+  }
+
+  /** A list declares what its longest page takes. */
+  private static long workingBytes(AdminRequest request) {
+    long full = request.operation().limits().workingBytes();
+    if (!request.operation().hasParameter("limit")) {
+      return full;
+    }
+    long items = request.query("limit").map(Ints::tryParse).orElse(DirectoryListing.MAX_LIMIT);
+    return Math.min(
+        full,
+        Math.max(MemoryLimits.DEFAULT.workingBytes(), full * items / DirectoryListing.MAX_LIMIT));
   }
 }
