@@ -216,7 +216,8 @@ final class TlsStageLogic extends TimerGraphStageLogic {
 
   private void onSessionOutput(SessionOutput outgoing) {
     if (outgoing instanceof SessionOutput.Bytes bytes) {
-      pendingOutput = isOutputDiscarded ? pendingOutput : pendingOutput.concat(bytes.bytes());
+      pendingOutput =
+          isOutputDiscarded ? pendingOutput : pendingOutput.concat(withCopiedEnd(bytes.bytes()));
     } else if (outgoing instanceof SessionOutput.StartTls) {
       startTls();
     } else if (outgoing instanceof SessionOutput.Close) {
@@ -224,6 +225,14 @@ final class TlsStageLogic extends TimerGraphStageLogic {
     } else {
       throw new IllegalArgumentException("unexpected outgoing element: " + outgoing);
     }
+  }
+
+  /** The end is unsent when its sender gives the memory back, and a slice would keep all of it. */
+  private static ByteString withCopiedEnd(ByteString bytes) {
+    int end = WRITE_IN_BYTES + PENDING_IN_BYTES;
+    return bytes.size() < 2 * end
+        ? bytes
+        : bytes.dropRight(end).concat(bytes.takeRight(end).compact());
   }
 
   private void startTls() {
