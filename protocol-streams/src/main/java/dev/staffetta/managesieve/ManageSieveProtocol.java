@@ -90,12 +90,19 @@ public final class ManageSieveProtocol
     return Optional.of("BYE (TRYLATER) \"the server is short of memory\"");
   }
 
-  /** A command may compile its text, and reads, changes and writes all of the account's scripts. */
+  /** A command on scripts may compile its text, and read, change and write all of them. */
   @Override
   public long commandBytes(ManageSieveState state, ManageSieveFrame frame) {
-    return state.login().isPresent() && frame instanceof ManageSieveFrame.Complete command
-        ? COMPILED_BYTES_PER_OCTET * command.bytes().size() + 3L * SieveScripts.MAX_TOTAL_OCTETS
-        : 0;
+    if (state.login().isEmpty() || !(frame instanceof ManageSieveFrame.Complete complete)) {
+      return 0;
+    }
+    ManageSieveCommand command = ManageSieveCommandParser.parse(complete.bytes());
+    boolean readsScripts =
+        command instanceof ManageSieveCommand.Authenticated
+            && !(command instanceof ManageSieveCommand.CheckScript)
+            && !(command instanceof ManageSieveCommand.Unauthenticate);
+    return COMPILED_BYTES_PER_OCTET * complete.bytes().size()
+        + (readsScripts ? 3L * SieveScripts.MAX_TOTAL_OCTETS : 0);
   }
 
   @Override

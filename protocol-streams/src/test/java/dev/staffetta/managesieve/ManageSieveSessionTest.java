@@ -28,6 +28,22 @@ class ManageSieveSessionTest {
   private final ManageSieveFixture fixture = new ManageSieveFixture();
 
   @Test
+  void onlyCommandsOnStoredScriptsNeedMemoryForThem() {
+    var connection = fixture.open(InMemoryConnection.fromLoopback());
+    connection.send(ByteString.fromString(LOGIN));
+    for (String command :
+        List.of("NOOP", "CAPABILITY", "LOGOUT", "UNAUTHENTICATE", "LISTSCRIPTS")) {
+      long bytes =
+          fixture
+              .protocol()
+              .commandBytes(
+                  connection.state(),
+                  new ManageSieveFrame.Complete(ByteString.fromString(command)));
+      assertThat(bytes > 1024).as(command).isEqualTo(command.equals("LISTSCRIPTS"));
+    }
+  }
+
+  @Test
   void remoteClientsNeedTlsToAuthenticate() {
     Dialogue.run(
         DialogueScript.of(
