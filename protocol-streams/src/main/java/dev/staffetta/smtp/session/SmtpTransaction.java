@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param sender empty for the null sender
  * @param parameters the parameters of MAIL
  * @param asked the RCPT parameters of each accepted recipient, in order and without duplicates
+ * @param characters the total length of the recipients and their original addresses
  * @param intake the progress of the message, once its first BDAT has arrived
  * @param lmtpReplies for each RCPT that LMTP accepted, even a repeated one, the recipient whose
  *     result answers it (RFC 2033 4.2); empty in SMTP
@@ -28,6 +29,7 @@ record SmtpTransaction(
     Optional<MailAddress> sender,
     MailParameters parameters,
     Map<MailAddress, ForRecipient> asked,
+    int characters,
     Optional<ReceiveProgress> intake,
     List<MailAddress> lmtpReplies) {
   /**
@@ -40,17 +42,19 @@ record SmtpTransaction(
 
   static SmtpTransaction from(SmtpCommand.Mail mail) {
     return new SmtpTransaction(
-        mail.sender(), mail.parameters(), Map.of(), Optional.empty(), List.of());
+        mail.sender(), mail.parameters(), Map.of(), 0, Optional.empty(), List.of());
   }
 
   SmtpTransaction with(MailAddress recipient, ForRecipient rcptParameters) {
     Map<MailAddress, ForRecipient> more = new LinkedHashMap<>(asked);
     more.put(recipient, rcptParameters);
-    return new SmtpTransaction(sender, parameters, more, intake, lmtpReplies);
+    int total = more.entrySet().stream().mapToInt(SmtpTransaction::characterCount).sum();
+    return new SmtpTransaction(sender, parameters, more, total, intake, lmtpReplies);
   }
 
   SmtpTransaction with(ReceiveProgress newProgress) {
-    return new SmtpTransaction(sender, parameters, asked, Optional.of(newProgress), lmtpReplies);
+    return new SmtpTransaction(
+        sender, parameters, asked, characters, Optional.of(newProgress), lmtpReplies);
   }
 
   /** Adds a pending LMTP reply for an already accepted recipient. */
@@ -61,7 +65,7 @@ record SmtpTransaction(
             .filter(known -> isSameAccount(known, recipient))
             .findFirst()
             .orElseThrow());
-    return new SmtpTransaction(sender, parameters, asked, intake, List.copyOf(more));
+    return new SmtpTransaction(sender, parameters, asked, characters, intake, List.copyOf(more));
   }
 
   /** The number of replies to send after the end of the message. */
@@ -89,15 +93,12 @@ record SmtpTransaction(
   /** Whether another recipient fits within the limits on count and total length. */
   boolean hasRoom(int maxRecipients) {
     return Math.max(asked.size(), lmtpReplies.size()) < maxRecipients
-        && asked.entrySet().stream().mapToInt(SmtpTransaction::characterCount).sum()
-            < MAX_RECIPIENT_CHARACTERS;
+        && characters < MAX_RECIPIENT_CHARACTERS;
   }
 
   /** The estimated heap of the recipients. */
   long weightInBytes() {
-    return asked.entrySet().stream()
-        .mapToLong(recipient -> RECIPIENT_OVERHEAD_BYTES + characterCount(recipient))
-        .sum();
+    return RECIPIENT_OVERHEAD_BYTES * asked.size() + characters;
   }
 
   private static int characterCount(Map.Entry<MailAddress, ForRecipient> recipient) {
