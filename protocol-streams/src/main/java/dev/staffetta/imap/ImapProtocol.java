@@ -27,6 +27,7 @@ import org.apache.pekko.stream.Materializer;
 /** IMAP for one connection: binds {@link ImapSession} to frames, bytes and ports. */
 public final class ImapProtocol
     implements StepProtocol<ImapStepBuilder, ImapState, ImapFrame, ImapReply, ImapEnvironment> {
+  private final ImapSessionWeight weight = new ImapSessionWeight();
   private final ImapSettings settings;
   private final ImapSession stateMachine;
   private final AuthorityGuard guard = new AuthorityGuard();
@@ -103,7 +104,7 @@ public final class ImapProtocol
 
   @Override
   public long stateBytes(ImapState state) {
-    return ImapSessionWeight.ofState(state);
+    return weight.ofState(state);
   }
 
   @Override

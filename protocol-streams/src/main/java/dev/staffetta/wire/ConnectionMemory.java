@@ -1,32 +1,43 @@
 package dev.staffetta.wire;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
-import dev.staffetta.model.Refusal;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 
 /**
  * Counts what one connection holds in a memory budget. Used on the thread of its stages.
  *
- * <p>A little is charged. More is reserved, from a share that the connections of an account, or of
- * an address before the login, have together. That share is apart from the one of the account's
- * tasks, and nothing waits for it, so commands cannot deadlock with the downloads that they start.
+ * <p>Input and replies are charged, and so is a small command. A larger one is reserved, from a
+ * share that the connections of an account, or of an address before the login, have together. That
+ * share is apart from the one of the account's tasks, so commands cannot block the downloads that
+ * they start.
  */
 final class ConnectionMemory {
+  /** A waiting connection keeps its input, so only this many of one owner may wait. */
+  static final int MAX_WAITING = 64;
+
   /** Sizes are rounded down to this, so that ordinary commands do not touch the shared budget. */
   private static final int STEP_BYTES = 8 * 1024;
 
   private static final int MAX_CHARGED_BYTES = 32 * 1024;
+  private static final int MAX_MESSAGE_CHUNK_BYTES = 64 * 1024;
+  private static final Multiset<String> WAITING_OWNERS = ConcurrentHashMultiset.create();
 
   private final MemoryBudget budget;
   private final boolean mayRefuse;
   private String owner;
   private long inputBytes;
-  private long sessionBytes;
-  private long countedBytes;
-  private Optional<Reservation> reservation = Optional.empty();
-  private boolean isRefused;
+  private long unfinishedBytes;
+  private Runnable wakeSession = () -> {};
+  private long replyBytes;
+  private long smallSessionBytes;
+  private long chargedBytes;
+  private long reservedBytes;
+  private CompletableFuture<Reservation> reservation = new CompletableFuture<>();
 
   /**
    * Starts with nothing held.
@@ -47,54 +58,74 @@ final class ConnectionMemory {
   /** Sets the size of the input that is not parsed yet, which must be 0 in the end. */
   void setInput(long bytes) {
     inputBytes = bytes;
-    update();
+    charge();
   }
 
-  /** Sets the size of the session's state, command and replies, which must be 0 in the end. */
-  void setSession(long bytes) {
-    sessionBytes = bytes;
-    update();
-  }
-
-  /** Whether there was once no room. The connection must then run no further command. */
-  boolean isRefused() {
-    return isRefused;
-  }
-
-  private void update() {
-    long bytes = (inputBytes + sessionBytes) / STEP_BYTES * STEP_BYTES;
-    long chargedBytes = reservation.isEmpty() ? countedBytes : 0;
-    if (bytes <= MAX_CHARGED_BYTES || !mayRefuse) {
-      reservation.ifPresent(Reservation::close);
-      reservation = Optional.empty();
-      budget.charge(MemoryUse.BUFFERS, bytes - chargedBytes);
-      countedBytes = bytes;
-    } else if (bytes != countedBytes) {
-      budget.charge(MemoryUse.BUFFERS, -chargedBytes);
-      countedBytes -= chargedBytes;
-      reserve(bytes);
+  /** Sets the size of a frame that is still arriving. More than a chunk is a long command. */
+  void setUnfinished(long bytes) {
+    unfinishedBytes = bytes > MAX_MESSAGE_CHUNK_BYTES ? bytes : 0;
+    if (unfinishedBytes > 0) {
+      wakeSession.run();
     }
   }
 
-  private void reserve(long bytes) {
-    // A reservation of nothing is granted at once.
-    Reservation held =
-        reservation.orElseGet(
-            () ->
-                budget
-                    .reserve(MemoryUse.BUFFERS, "connections of " + owner, 0)
-                    .toCompletableFuture()
-                    .join());
-    reservation = Optional.of(held);
-    try {
-      if (bytes < countedBytes) {
-        held.shrink(countedBytes - bytes);
+  /** Sets the action that makes the session call {@link #setSession} again. */
+  void setWakeSession(Runnable wake) {
+    wakeSession = wake;
+  }
+
+  /** Sets the size of the replies that are not sent yet, which must be 0 in the end. */
+  void setReplies(long bytes) {
+    replyBytes = bytes;
+    charge();
+  }
+
+  /**
+   * Sets the size of the session's state and command, which must be 0 in the end. To grow, it gives
+   * up what it holds, so that connections cannot deadlock.
+   *
+   * @return completes when there is room, and fails if there is none in time; the same for as long
+   *     as the size is
+   */
+  CompletableFuture<?> setSession(long sessionBytes) {
+    long bytes = sessionBytes + unfinishedBytes;
+    boolean isSmall = rounded(bytes) <= MAX_CHARGED_BYTES || !mayRefuse;
+    smallSessionBytes = isSmall ? bytes : 0;
+    charge();
+    long wanted = isSmall ? 0 : rounded(bytes);
+    if (wanted != reservedBytes) {
+      reservation.cancel(false);
+      if (wanted > 0 && wanted < reservedBytes && !reservation.isCompletedExceptionally()) {
+        reservation.join().shrink(reservedBytes - wanted);
       } else {
-        held.grow(bytes - countedBytes);
+        var unused = reservation.thenAccept(Reservation::close);
+        reservation = wanted == 0 ? new CompletableFuture<>() : reserve(wanted);
       }
-      countedBytes = bytes;
-    } catch (Refusal noRoom) {
-      isRefused = true;
+      reservedBytes = wanted;
     }
+    return wanted == 0 ? CompletableFuture.completedFuture(Done.done()) : reservation;
+  }
+
+  private CompletableFuture<Reservation> reserve(long bytes) {
+    String share = "connections of " + owner;
+    CompletableFuture<Reservation> result =
+        budget.reserve(MemoryUse.BUFFERS, share, bytes).toCompletableFuture();
+    if (!result.isDone()) {
+      if (WAITING_OWNERS.add(share, 1) >= MAX_WAITING) {
+        result.cancel(false);
+      }
+      var unused = result.whenComplete((held, refusal) -> WAITING_OWNERS.remove(share));
+    }
+    return result;
+  }
+
+  private void charge() {
+    long bytes = rounded(inputBytes + replyBytes + smallSessionBytes);
+    budget.charge(MemoryUse.BUFFERS, bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
+  private static long rounded(long bytes) {
+    return bytes - bytes % STEP_BYTES;
   }
 }

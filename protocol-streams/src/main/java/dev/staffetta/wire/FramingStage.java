@@ -29,9 +29,6 @@ final class FramingStage<F>
 
   private static final int MAX_GROUPED_REPLY_BYTES = 4 * 1024;
 
-  /** A session holds about this much of one command at most; messages go to the spool. */
-  private static final int MAX_UNANSWERED_BYTES = 128 * 1024;
-
   private final ConnectionInfo connection;
   private final Framer<F> framer;
   private final ConnectionMemory memory;
@@ -73,7 +70,7 @@ final class FramingStage<F>
     /** Session output that arrived while the network had no demand. */
     private Optional<SessionOutput> pendingOutput = Optional.empty();
 
-    /** The input since the last reply, which the framer or the session may still hold. */
+    /** The size of the last input since the last reply, which the framer may still hold. */
     private int unansweredBytes;
 
     Logic() {
@@ -158,7 +155,7 @@ final class FramingStage<F>
     }
 
     private void offer(ByteString text) {
-      unansweredBytes = Math.min(MAX_UNANSWERED_BYTES, unansweredBytes + text.size());
+      unansweredBytes = text.size();
       framer.offer(text);
     }
 
@@ -233,11 +230,6 @@ final class FramingStage<F>
         action.run();
         pushFrameIfDemanded();
         memory.setInput(Math.max(unansweredBytes, framer.bufferSizeInBytes()));
-        if (memory.isRefused()) {
-          framer.reset();
-          // Wakes the session, which sends its last reply.
-          complete(framesOut);
-        }
       } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError bug) {
         LOG.error("{}: internal error in the framer {}", connection.id(), framer.getClass(), bug);
         failStage(new ConnectionAbortedException("internal error in the framer"));
@@ -257,6 +249,7 @@ final class FramingStage<F>
         failStage(new ConnectionAbortedException("invalid compressed data"));
         return;
       }
+      memory.setUnfinished(frame.isPresent() ? 0 : framer.bufferSizeInBytes());
       if (frame.isPresent()) {
         push(framesOut, frame.get());
         return;

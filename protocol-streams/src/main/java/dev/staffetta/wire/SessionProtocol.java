@@ -53,7 +53,7 @@ public interface SessionProtocol<S, F, I, R, E> {
 
   /**
    * The temporary error with which the connection is closed if the memory budget has no room for
-   * its input, state or replies. Empty if it is never closed for that.
+   * its state and next command in time. Empty if it is never closed for that.
    */
   default Optional<String> outOfMemoryReply() {
     return Optional.empty();

@@ -53,6 +53,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       createAsyncCallback(guarded(this::onEvent)::accept);
   private final AsyncCallback<Supplier<I>> closeRequestCallback =
       createAsyncCallback(guarded(this::onCloseRequested)::accept);
+  private final AsyncCallback<Done> memoryCallback = createAsyncCallback(done -> proceedGuarded());
   private final CompletableFuture<Done> forcedLogout = new CompletableFuture<>();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private final SessionBackchannel<I> backchannel =
@@ -71,6 +72,9 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
    * connection.
    */
   private Optional<Supplier<I>> closingInput = Optional.empty();
+
+  /** A frame that waits for memory. */
+  private Optional<F> nextFrame = Optional.empty();
 
   /** What the running command holds; see {@link SessionProtocol#commandBytes}. */
   private long commandBytes;
@@ -103,6 +107,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
     this.effectRunner = protocol.effects(backchannel);
     this.frames = shape.in();
     this.outgoing = shape.out();
+    memory.setWakeSession(() -> memoryCallback.invoke(Done.done()));
     setHandler(frames, onFrames());
     setHandler(outgoing, onOutgoing());
   }
@@ -131,7 +136,9 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       release(() -> protocol.closed(state));
     }
     release(backchannel::close);
-    memory.setSession(0);
+    memory.setReplies(0);
+    memory.setUnfinished(0);
+    var unused = memory.setSession(0);
     ended.complete(Done.getInstance());
   }
 
@@ -263,10 +270,6 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
 
   /** Gives the machine its next input, if one is available and allowed now. */
   private boolean feed() {
-    if (memory.isRefused() && !isClosing) {
-      closeForLackOfMemory();
-      return true;
-    }
     if (closingInput.isPresent() && isUnblockedByEffects() && !isClosing) {
       I input = closingInput.get().get();
       closingInput = Optional.empty();
@@ -277,6 +280,7 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       return false;
     }
     replyBytes = 0;
+    memory.setReplies(0);
     Optional<I> next = inputQueue.next();
     if (next.isPresent()) {
       applyInput(next.get());
@@ -326,18 +330,31 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       isIdleClockPaused = false;
       idleSinceNanos = System.nanoTime();
     }
-    commandBytes = protocol.isWithinCommand(state) ? commandBytes : 0;
-    if (isAvailable(frames)) {
-      isIdleClockPaused = true;
-      F frame = grab(frames);
-      commandBytes += protocol.commandBytes(state, frame);
-      countMemory();
-      if (!memory.isRefused()) {
-        applyInput(protocol.frame(frame));
+    if (nextFrame.isEmpty()) {
+      commandBytes = protocol.isWithinCommand(state) ? commandBytes : 0;
+      if (isAvailable(frames)) {
+        nextFrame = Optional.of(grab(frames));
+        commandBytes += protocol.commandBytes(state, nextFrame.get());
       }
+    }
+    backchannel.account().ifPresent(account -> memory.setOwner(account.key()));
+    CompletableFuture<?> room = memory.setSession(protocol.stateBytes(state) + commandBytes);
+    if (!room.isDone()) {
+      isIdleClockPaused = true;
+      var unused = room.whenComplete((held, refusal) -> memoryCallback.invoke(Done.done()));
+      return false;
+    }
+    if (room.isCompletedExceptionally()) {
+      closeForLackOfMemory();
       return true;
     }
-    countMemory();
+    if (nextFrame.isPresent()) {
+      isIdleClockPaused = true;
+      F frame = nextFrame.get();
+      nextFrame = Optional.empty();
+      applyInput(protocol.frame(frame));
+      return true;
+    }
     if (isClosed(frames)) {
       return endInput();
     }
@@ -386,23 +403,14 @@ final class SessionStageLogic<S, F, I, R, E> extends TimerGraphStageLogic {
       }
     }
     step.effects().forEach(this::start);
-    countMemory();
-    if (memory.isRefused() && !isClosing) {
-      closeForLackOfMemory();
-    }
+    memory.setReplies(replyBytes);
   }
 
-  private void countMemory() {
-    backchannel.account().ifPresent(account -> memory.setOwner(account.key()));
-    memory.setSession(protocol.stateBytes(state) + commandBytes + replyBytes);
-  }
-
-  /** Drops the queued replies. One that is being streamed is finished first. */
+  /** Called only between commands or their frames, when all replies have been sent. */
   private void closeForLackOfMemory() {
-    LOG.info(
-        "{}: disconnected: no room in the memory budget for its command or reply", connection.id());
+    LOG.info("{}: disconnected: no room in the memory budget for its command", connection.id());
     isClosing = true;
-    replies.clear();
+    nextFrame = Optional.empty();
     replies.add(
         new SessionOutput.Bytes(
             ByteString.fromString(protocol.outOfMemoryReply().orElseThrow() + "\r\n")));

@@ -5,28 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.staffetta.dialogue.InMemoryConnection;
 import dev.staffetta.memory.MemoryBudget;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionMemoryTest {
   private static final long MIB = 1 << 20;
 
-  private final MemoryBudget budget = new MemoryBudget(64 * MIB, Duration.ZERO);
+  private final MemoryBudget budget = new MemoryBudget(64 * MIB, Duration.ofMinutes(1));
 
   @Test
-  void theConnectionsOfOneOwnerShareAQuarterOfTheBudget() {
-    ConnectionMemory first = connectionOf("alice@example.com", true);
-    ConnectionMemory second = connectionOf("alice@example.com", true);
-    ConnectionMemory other = connectionOf("bob@example.com", true);
+  void theConnectionsOfOneOwnerShareAQuarterOfTheBudgetAndOnlySomeMayWaitForIt() {
+    ConnectionMemory first = connectionOf("carol@example.com", true);
+    List<ConnectionMemory> others =
+        Stream.generate(() -> connectionOf("carol@example.com", true))
+            .limit(ConnectionMemory.MAX_WAITING)
+            .toList();
 
-    first.setSession(16 * MIB);
-    second.setInput(4 * MIB);
-    other.setInput(4 * MIB);
+    assertThat(first.setSession(16 * MIB)).isCompleted();
+    others.forEach(other -> assertThat(other.setSession(MIB / 8)).isNotDone());
+    assertThat(connectionOf("carol@example.com", true).setSession(MIB)).isCompletedExceptionally();
+    assertThat(connectionOf("bob@example.com", true).setSession(MIB)).isCompleted();
 
-    assertThat(first.isRefused()).isFalse();
-    assertThat(other.isRefused()).isFalse();
-    assertThat(second.isRefused()).isTrue();
-    second.setInput(0);
-    assertThat(second.isRefused()).isTrue();
+    assertThat(first.setSession(0)).isCompleted();
+    others.stream().map(other -> other.setSession(MIB / 8)).forEach(CompletableFuture::join);
   }
 
   @Test
@@ -35,11 +38,12 @@ class ConnectionMemoryTest {
       ConnectionMemory memory = connectionOf("alice@example.com", mayRefuse);
       for (long kib : new long[] {8, 32, 40, 4096, 64, 16, 1024, 0}) {
         memory.setInput(kib << 10);
-        assertThat(budget.pinnedBytes()).isEqualTo(kib << 10);
+        memory.setReplies(kib << 10);
+        assertThat(memory.setSession(kib << 10)).isCompleted();
+        assertThat(budget.pinnedBytes()).isEqualTo(3 * (kib << 10));
       }
-      memory.setSession(100 * MIB);
-      assertThat(memory.isRefused()).isEqualTo(mayRefuse);
-      memory.setSession(0);
+      assertThat(memory.setSession(100 * MIB).isCompletedExceptionally()).isEqualTo(mayRefuse);
+      assertThat(memory.setSession(0)).isCompleted();
       assertThat(budget.pinnedBytes()).isZero();
     }
   }

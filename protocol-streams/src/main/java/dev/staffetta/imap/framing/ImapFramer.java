@@ -85,11 +85,17 @@ public final class ImapFramer implements Framer<ImapFrame> {
     if (state == FramerState.SKIP) {
       skip();
     }
-    return switch (state) {
-      case WAITING, SKIP -> Optional.empty();
-      case LITERAL -> chunk();
-      case LINES -> line();
-    };
+    Optional<ImapFrame> frame =
+        switch (state) {
+          case WAITING, SKIP -> Optional.empty();
+          case LITERAL -> chunk();
+          case LINES -> line();
+        };
+    if (frame.isEmpty() && buffer.length > CHUNK && writeOffset - readOffset <= CHUNK) {
+      // The client decides how long this buffer is kept.
+      moveTo(new byte[CHUNK]);
+    }
+    return frame;
   }
 
   @Override
@@ -273,10 +279,12 @@ public final class ImapFramer implements Framer<ImapFrame> {
 
   private void ensureCapacity(int size) {
     int kept = writeOffset - readOffset;
-    byte[] target = buffer;
-    if (buffer.length - kept < size) {
-      target = new byte[Math.max(buffer.length * 2, kept + size)];
-    }
+    moveTo(
+        buffer.length - kept < size ? new byte[Math.max(buffer.length * 2, kept + size)] : buffer);
+  }
+
+  private void moveTo(byte[] target) {
+    int kept = writeOffset - readOffset;
     System.arraycopy(buffer, readOffset, target, 0, kept);
     buffer = target;
     scanOffset -= readOffset;

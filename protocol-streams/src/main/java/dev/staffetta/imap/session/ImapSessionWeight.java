@@ -2,9 +2,10 @@ package dev.staffetta.imap.session;
 
 import dev.staffetta.imap.framing.ImapFrame;
 import dev.staffetta.imap.notify.NotifyRequest;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Estimates the heap that a session's commands and state take. */
+/** Estimates the heap that a session's commands and state take. Used by one connection. */
 public final class ImapSessionWeight {
   /** Two octets can become a search key or a field name, each with its objects. */
   private static final long PARSED_BYTES_PER_OCTET = 48;
@@ -15,7 +16,10 @@ public final class ImapSessionWeight {
   /** Of a response that lists flags: cached, written, and waiting for the client. */
   private static final long FLAG_LIST_COPIES = 5;
 
-  private ImapSessionWeight() {}
+  /** The keywords that were measured last. They rarely change, and then compare by identity. */
+  private List<String> keywords = List.of();
+
+  private long flagListBytes;
 
   /** The parsed form of a frame. A message goes to the spool, and so takes nothing. */
   public static long ofFrame(ImapState state, ImapFrame frame) {
@@ -38,11 +42,18 @@ public final class ImapSessionWeight {
   /**
    * The NOTIFY request in force, and room to report a message with all of its mailbox's keywords.
    */
-  public static long ofState(ImapState state) {
-    long flagListBytes =
-        state.selection().map(open -> length(open.current().keywords().stream())).orElse(0L);
-    return FLAG_LIST_COPIES * flagListBytes
-        + state.notifications().map(NotifyState::requestBytes).orElse(0L);
+  public long ofState(ImapState state) {
+    List<String> current =
+        state.selection().map(open -> open.current().keywords()).orElse(List.of());
+    if (!current.equals(keywords)) {
+      flagListBytes = ofFlagList(current);
+    }
+    keywords = current;
+    return flagListBytes + state.notifications().map(NotifyState::requestBytes).orElse(0L);
+  }
+
+  static long ofFlagList(List<String> keywords) {
+    return FLAG_LIST_COPIES * length(keywords.stream());
   }
 
   static long ofRequest(NotifyRequest request) {

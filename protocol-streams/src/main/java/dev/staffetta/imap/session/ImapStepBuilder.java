@@ -185,6 +185,14 @@ public final class ImapStepBuilder
    * seconds, so the caller checks its rights again.
    */
   void reserve(MemoryUse use, long bytes, Consumer<ImapStepBuilder> then) {
+    reserve(use, bytes, then, ImapStepBuilder::no);
+  }
+
+  void reserve(
+      MemoryUse use,
+      long bytes,
+      Consumer<ImapStepBuilder> then,
+      Continuation<ImapStepBuilder, Refusal> refused) {
     if (bytes <= SearchMemory.MAX_UNRESERVED_BYTES) {
       then.accept(this);
       return;
@@ -198,7 +206,8 @@ public final class ImapStepBuilder
                   .withRunningCommand(
                       step.state().underWay().map(running -> running.holding(release))));
           then.accept(step);
-        });
+        },
+        refused);
   }
 
   /**

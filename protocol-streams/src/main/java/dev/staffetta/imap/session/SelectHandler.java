@@ -7,14 +7,18 @@ import dev.staffetta.imap.grammar.ImapCommand;
 import dev.staffetta.imap.grammar.SelectParameters;
 import dev.staffetta.imap.reply.ImapFormatter;
 import dev.staffetta.imap.reply.ImapResponseCode;
+import dev.staffetta.imap.search.SearchMemory;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Keywords;
 import dev.staffetta.model.MailboxView;
 import dev.staffetta.model.MessageTable;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
 import dev.staffetta.ports.Mailboxes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Handles SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2; RFC 9051 6.3.2, 6.3.3). */
 final class SelectHandler {
@@ -67,8 +71,28 @@ final class SelectHandler {
             t.send(listLine(t, folders.tree(), command.mailbox()));
             selection = selection.withoutRecent();
           }
-          onOpened(t, selection, command.parameters().known());
+          t.select(selection);
+          reserve(t, u -> onOpened(u, u.selection(), command.parameters().known()));
         });
+  }
+
+  /** A reply is sent once it is rendered, so long lists of flags need their memory before that. */
+  private static void reserve(ImapStepBuilder step, Consumer<ImapStepBuilder> then) {
+    long bytes = ImapSessionWeight.ofFlagList(step.selection().current().keywords());
+    if (bytes <= SearchMemory.MAX_UNRESERVED_BYTES) {
+      then.accept(step);
+    } else {
+      step.reserve(
+          MemoryUse.BUFFERS,
+          bytes,
+          t -> RightsCheck.refreshSelection(t, then, SelectHandler::refuse),
+          SelectHandler::refuse);
+    }
+  }
+
+  private static void refuse(ImapStepBuilder step, Refusal refusal) {
+    step.unselect();
+    step.no(refusal);
   }
 
   /** PERMANENTFLAGS says whether there is room for a keyword, which may take a scan to find out. */
@@ -76,17 +100,13 @@ final class SelectHandler {
       ImapStepBuilder step,
       SelectedMailbox selection,
       Optional<SelectParameters.QresyncState> qresync) {
-    step.select(selection);
     if (selection.current().keywords().size() < Keywords.MAX_IN_MAILBOX) {
       reply(step, selection, selection.current().messages(), qresync);
     } else {
       step.readRows(
           MessageTable::loadKeywords,
           (t, messages) -> reply(t, selection, messages, qresync),
-          (t, refusal) -> {
-            t.unselect();
-            t.no(refusal);
-          });
+          SelectHandler::refuse);
     }
   }
 
