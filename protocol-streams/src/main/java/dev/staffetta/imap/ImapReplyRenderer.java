@@ -16,15 +16,13 @@ import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Converts replies into the output that the connection sends. */
 final class ImapReplyRenderer {
-  /** A few octets of a message can become an address or a body part in its description. */
-  private static final int STRUCTURE_BYTES_PER_OCTET = 16;
-
   private static final int BYTES_PER_ROW = 64;
 
   private final FetchRenderer fetchRenderer;
@@ -77,8 +75,9 @@ final class ImapReplyRenderer {
     AtomicBoolean isUndecodable = new AtomicBoolean();
     return admitted(
             fetched.request(),
-            fetchRenderer.responses(
-                fetched.request(), missing::set, number -> isUndecodable.set(true)))
+            () ->
+                fetchRenderer.responses(
+                    fetched.request(), missing::set, number -> isUndecodable.set(true)))
         .map(this::requireReadable)
         .map(
             bytes -> {
@@ -106,15 +105,15 @@ final class ImapReplyRenderer {
 
   /** Reserves memory for the responses. The estimate is usually ready, which saves a substream. */
   private Source<ByteString, NotUsed> admitted(
-      FetchRequest request, Source<ByteString, NotUsed> responses) {
+      FetchRequest request, Supplier<Source<ByteString, NotUsed>> responses) {
     AccountId reader = selectionGuard.user().orElse(request.account());
     long maxBytes = fetchRenderer.maxReadAheadBytes(request);
     CompletableFuture<Source<ByteString, NotUsed>> reserving =
         estimateBytes(request)
-            .thenApply(bytes -> ReadAhead.reserving(reader, bytes, maxBytes, responses))
+            .thenApply(bytes -> ReadAhead.reservingOnEstimate(reader, bytes, maxBytes, responses))
             .toCompletableFuture();
     return reserving.isDone()
-        ? reserving.getNow(responses)
+        ? reserving.join()
         : Source.completionStage(reserving).flatMapConcat(source -> source);
   }
 
@@ -124,10 +123,10 @@ final class ImapReplyRenderer {
       return CompletableFuture.completedFuture(count * BYTES_PER_ROW);
     }
     long copies =
-        request.items().stream()
-            .filter(item -> !item.isFromTable())
-            .mapToLong(item -> item.contentSelector().isPresent() ? 1 : STRUCTURE_BYTES_PER_OCTET)
-            .sum();
+        request.items().stream().filter(item -> item.contentSelector().isPresent()).count();
+    if (copies == 0) {
+      return CompletableFuture.completedFuture(count * ReadAhead.SMALL_BYTES);
+    }
     return count == 1
         ? messageSize(request.table(), request.sequenceNumbers().get(0))
             .thenApply(size -> LongMath.saturatedMultiply(copies, size))

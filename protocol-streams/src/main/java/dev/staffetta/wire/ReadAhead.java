@@ -4,9 +4,11 @@ import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.memory.Reservation;
 import dev.staffetta.model.AccountId;
+import java.nio.BufferOverflowException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -65,6 +67,35 @@ public final class ReadAhead {
               });
           return nothing;
         });
+  }
+
+  /**
+   * The same for a download whose size is known only once it has been read, as that of a message's
+   * structure. If its first chunk is larger than estimated, that is dropped, and the download
+   * begins again when there is memory for the maximum.
+   */
+  public static Source<ByteString, NotUsed> reservingOnEstimate(
+      AccountId account,
+      long sizeInBytes,
+      long maxBytes,
+      Supplier<Source<ByteString, NotUsed>> download) {
+    AtomicLong limit =
+        new AtomicLong(Math.max(SMALL_BYTES, Math.min(sizeInBytes, maxBytes)) * 9 / 8);
+    Source<ByteString, NotUsed> checked =
+        download
+            .get()
+            .map(
+                chunk -> {
+                  if (chunk.size() > limit.getAndSet(Long.MAX_VALUE)) {
+                    throw new BufferOverflowException();
+                  }
+                  return chunk;
+                });
+    return reserving(account, sizeInBytes, maxBytes, checked)
+        .recoverWithRetries(
+            1,
+            BufferOverflowException.class,
+            () -> reserving(account, maxBytes, maxBytes, download.get()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.staffetta.imap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
 import dev.staffetta.dialogue.InMemoryConnection;
@@ -14,11 +15,17 @@ import dev.staffetta.model.TeamGrant;
 import dev.staffetta.model.UidSet;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.memory.PortCall;
+import dev.staffetta.wire.ReadAhead;
+import dev.staffetta.wire.SessionOutput;
 import dev.staffetta.wire.SessionProtocol;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +42,7 @@ class CommandMemoryTest {
   private final ImapFixture fixture = new ImapFixture();
   private final Mailboxes mailboxes = fixture.mail.mailboxes();
   private MemoryUse use = MemoryUse.SEARCH;
+  private final AtomicLong streamedPeakBytes = new AtomicLong();
   private long peakBytes;
   private int longestText;
   private ImapFixture.Client client;
@@ -132,6 +140,37 @@ class CommandMemoryTest {
   }
 
   @Test
+  void onlyALargeStructureIsReserved() {
+    for (String parts :
+        List.of("--b\r\n\r\n" + "x\r\n".repeat(30_000), "--b\r\n\r\nx\r\n".repeat(1400))) {
+      String message = "Content-Type: multipart/mixed; boundary=b\r\n\r\n" + parts + "--b--\r\n";
+      fixture.mail.put(fixture.inbox(), ByteString.fromString(message), Set.of(), Instant.EPOCH);
+    }
+    client.ok("SELECT INBOX");
+
+    assertThat(reservedWhileSending("FETCH 1 (ENVELOPE BODYSTRUCTURE)")).isZero();
+    assertThat(reservedWhileSending("FETCH 1:2 ENVELOPE")).isEqualTo(2 * ReadAhead.SMALL_BYTES);
+    assertThat(reservedWhileSending("FETCH 2 BODYSTRUCTURE")).isEqualTo(ReadAhead.MAX_BYTES);
+  }
+
+  private long reservedWhileSending(String command) {
+    use = MemoryUse.BUFFERS;
+    await().until(() -> MemoryBudget.node().usedBytes(use) == 0);
+    streamedPeakBytes.set(0);
+    client.ok(command);
+    return streamedPeakBytes.get();
+  }
+
+  @Test
+  void manyKeywordsAreReservedBeforeSelectListsThem() {
+    Set<String> keywords =
+        LongStream.range(0, 200).mapToObj(i -> "k".repeat(100) + i).collect(Collectors.toSet());
+    fixture.mail.put(fixture.inbox(), ByteString.fromString("A: b\r\n"), keywords, Instant.EPOCH);
+
+    assertThat(reserving(MemoryUse.BUFFERS, "SELECT INBOX")).last().asString().contains(" OK ");
+  }
+
+  @Test
   void watchedFoldersAreReservedUntilNotifyEnds() {
     long before = MemoryBudget.node().usedBytes(MemoryUse.SESSIONS);
     createFolders(0, FOLDERS);
@@ -197,7 +236,18 @@ class CommandMemoryTest {
               longestText = Math.max(longestText, text.bytes().size());
             }
           }
-          return method.invoke(protocol, arguments);
+          Object result = method.invoke(protocol, arguments);
+          return result instanceof SessionOutput.Streamed streamed
+              ? new SessionOutput.Streamed(
+                  streamed
+                      .bytes()
+                      .map(
+                          chunk -> {
+                            streamedPeakBytes.accumulateAndGet(
+                                MemoryBudget.node().usedBytes(use), Math::max);
+                            return chunk;
+                          }))
+              : result;
         });
   }
 }
