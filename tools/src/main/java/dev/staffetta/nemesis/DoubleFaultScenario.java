@@ -47,13 +47,15 @@ final class DoubleFaultScenario implements Scenario {
   private static final List<String> SETTINGS =
       List.of(
           "staffetta.store.partitions = " + PARTITIONS,
-          "staffetta.store.raft.cut-after-bytes = 2M",
+          "staffetta.store.raft.truncate-after-bytes = 2M",
           "staffetta.store.raft.retain-bytes = 3M",
           "staffetta.store.volumes.size-bytes = 4M",
           "staffetta.mailboxes.undelete.retention = 10s",
           // An erasure waits this long before it touches a file.
           "staffetta.store.contents.grace = 5s",
           "staffetta.store.contents.sweep-interval = 2s",
+          // A quorum can be lost for longer than the clients wait for a reply.
+          "staffetta.delivery.partial-delivery-timeout = 30s",
           Argon2Cost.NEGLIGIBLE.setting());
 
   private final ScenarioContext context;
