@@ -20,6 +20,12 @@ final class Bystander {
           "#ids":{"resultOf":"0","name":"Email/query","path":"/ids"}},"1"]]}
       """;
 
+  private static final String BODY = ("x".repeat(78) + "\r\n").repeat(2500);
+
+  /** As long as those with which mail clients synchronize a folder: about 2 KB. */
+  private static final String UID_SET =
+      LargestMail.join(450, ",", i -> Integer.toString(1001 + 2 * i));
+
   private final SmallHeapNode node;
   private final String address;
   private final WebClient web;
@@ -34,11 +40,13 @@ final class Bystander {
         WebClient.json(web.send(web.request("/jmap/session"))).path("accounts").fieldNames().next();
   }
 
-  /** Receives a message, and reads it by IMAP and by JMAP. Any refusal fails. */
+  /**
+   * Receives a message of 200 KB, reads it by IMAP and by JMAP, and saves it. Any refusal fails.
+   */
   void useEveryProtocol() throws IOException, InterruptedException {
     rounds++;
     String subject = "Round " + rounds + " of the other user";
-    String message = "From: bob@example.org\r\nSubject: " + subject + "\r\n\r\nHello\r\n";
+    String message = "From: bob@example.org\r\nSubject: " + subject + "\r\n\r\n" + BODY;
     try (SmtpClient smtp = new SmtpClient(node.server().ports().smtp(), SmallHeapNode.TIMEOUT)) {
       smtp.send("bob@example.org", List.of(address), message.getBytes(StandardCharsets.US_ASCII));
     }
@@ -46,6 +54,8 @@ final class Bystander {
       imap.ok("SELECT INBOX");
       assertThat(imap.ok("FETCH * BODY.PEEK[]").untagged().toString()).contains(subject);
       assertThat(web.jmap(NEWEST_SUBJECT.formatted(accountId)).body()).contains(subject);
+      imap.append("INBOX", "", message.getBytes(StandardCharsets.US_ASCII));
+      imap.ok("UID FETCH " + UID_SET + " FLAGS");
       imap.ok("STORE 1:* +FLAGS.SILENT (\\Deleted)");
       imap.ok("CLOSE");
     }

@@ -55,7 +55,7 @@ final class LineFlood {
   /**
    * Divides an account's sessions among exchanges. All clients send at once, and none reads until
    * the node has answered or queued each and has served another user. Every reply must be a
-   * success, a temporary error or a limit.
+   * success, a temporary error or a limit, and some must be successes.
    */
   void assertSurvives(List<LineExchange> exchanges) throws Exception {
     awaitIdleNode();
@@ -73,7 +73,12 @@ final class LineFlood {
           i -> clients.get(i).send(inputs.get(clients.get(i).exchange.name()), FLOOD_BYTES));
       node.runAtOnce(1, index -> awaitAnsweredOrQueued(clients));
       node.assertServesAnotherUser();
-      node.runAtOnce(clients.size(), i -> clients.get(i).assertAnsweredAndClose());
+      List<Boolean> served =
+          node.runAtOnce(clients.size(), i -> clients.get(i).assertAnsweredAndClose());
+      // A client that has sent only a part of its command gets no reply to judge by.
+      if (!clients.stream().allMatch(client -> client.isInputCutShort)) {
+        assertThat(served).as("whether each client was served").contains(true);
+      }
     } finally {
       clients.forEach(Client::close);
     }
@@ -186,7 +191,9 @@ final class LineFlood {
       }
     }
 
+    /** Returns whether the commands have succeeded, as far as their replies were read. */
     boolean assertAnsweredAndClose() throws IOException {
+      boolean isServed = !isInputCutShort;
       if (!isInputCutShort) {
         String reply = read(exchange.commands().size(), exchange.success(), FLOOD_BYTES);
         if (!reply.equals(CUT_SHORT)) {
@@ -194,10 +201,11 @@ final class LineFlood {
               .as(exchange.name())
               .matches(
                   beginning(exchange.success()) + "|" + beginning(exchange.protocol().refusal()));
+          isServed = exchange.success().matcher(reply).lookingAt();
         }
       }
       close();
-      return true;
+      return isServed;
     }
 
     /** Returns the first final reply that is not a success, or else the last. */
