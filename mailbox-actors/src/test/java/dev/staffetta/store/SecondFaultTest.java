@@ -47,7 +47,12 @@ class SecondFaultTest {
     ROT_IN_AN_APPLIED_ENTRY,
     ROT_IN_AN_ENTRY_THAT_WAS_NOT_APPLIED_YET,
     SHORTENED_CLOSED_SEGMENT,
-    LEVELDB_OF_A_REPLICA_WITHOUT_A_LOG
+    LEVELDB_OF_A_REPLICA_WITHOUT_A_LOG;
+
+    /** Each kind strikes a partition of its own. */
+    int partition() {
+      return List.of(values()).indexOf(this);
+    }
   }
 
   @TempDir Path directory;
@@ -65,32 +70,33 @@ class SecondFaultTest {
     cluster = StoreCluster.of(3, directory, "partitions = " + damages.size(), NO_ELECTIONS);
     List<ReplicaDirectory> files = new ArrayList<>();
     for (Damage damage : damages) {
-      write(1, damage.ordinal(), "early");
-      await(cluster.node(3).barrier(damage.ordinal()));
-      files.add(files(2, damage.ordinal()));
+      write(1, damage.partition(), "early");
+      await(cluster.node(3).barrier(damage.partition()));
+      files.add(files(2, damage.partition()));
     }
     cluster.stop(3);
     cluster.stop(2);
-    ReplicaDirectory behind = files.get(Damage.ROT_IN_AN_ENTRY_THAT_WAS_NOT_APPLIED_YET.ordinal());
+    ReplicaDirectory behind =
+        files.get(Damage.ROT_IN_AN_ENTRY_THAT_WAS_NOT_APPLIED_YET.partition());
     Path earlierLevelDb = copy(behind.level(), directory.resolve("earlier"));
     cluster.open(2);
     for (Damage damage : damages) {
-      write(1, damage.ordinal(), "late");
-      await(cluster.node(2).barrier(damage.ordinal()));
+      write(1, damage.partition(), "late");
+      await(cluster.node(2).barrier(damage.partition()));
     }
-    ReplicaTestAccess.rollLog(cluster.node(2), Damage.SHORTENED_CLOSED_SEGMENT.ordinal());
-    truncateWholeLog(2, Damage.LEVELDB_OF_A_REPLICA_WITHOUT_A_LOG.ordinal());
+    ReplicaTestAccess.rollLog(cluster.node(2), Damage.SHORTENED_CLOSED_SEGMENT.partition());
+    truncateWholeLog(2, Damage.LEVELDB_OF_A_REPLICA_WITHOUT_A_LOG.partition());
     cluster.stop(1);
     cluster.stop(2);
     for (Damage damage : damages) {
-      inflict(damage, files.get(damage.ordinal()), earlierLevelDb);
+      inflict(damage, files.get(damage.partition()), earlierLevelDb);
     }
 
     try (LogCapture log = new LogCapture()) {
       cluster.open(3, QUICK_ELECTIONS);
       cluster.open(2, QUICK_ELECTIONS);
       for (Damage damage : damages) {
-        int partition = damage.ordinal();
+        int partition = damage.partition();
         String refusal = "partition " + partition + ": its local replica cannot vouch";
         soon()
             .until(
@@ -104,8 +110,8 @@ class SecondFaultTest {
     assertThat(damages)
         .allSatisfy(
             damage -> {
-              cluster.leader(damage.ordinal());
-              assertThat(read(1, damage.ordinal(), "late")).as("after %s", damage).isPresent();
+              cluster.leader(damage.partition());
+              assertThat(read(1, damage.partition(), "late")).as("after %s", damage).isPresent();
             });
   }
 

@@ -56,10 +56,10 @@ class FollowerDurabilityTest {
     for (int round = 0; round < 30; round++) {
       AppendEntriesRequestProto batch = nextBatch(0);
       long index = batch.getEntries(0).getIndex();
-      List<FutureTask<CompletableFuture<Long>>> copies = List.of(copy(batch), copy(batch));
+      List<FutureTask<Long>> copies = List.of(copy(batch), copy(batch));
       try (RatisInternals.HeldFsync fsync = RatisInternals.holdFsync(follower)) {
         List<Thread> threads = copies.stream().map(Thread::new).toList();
-        synchronized (follower) {
+        synchronized (division(2)) {
           threads.forEach(Thread::start);
           soon()
               .until(() -> threads.stream().noneMatch(t -> t.getState() == Thread.State.RUNNABLE));
@@ -67,8 +67,8 @@ class FollowerDurabilityTest {
         fsync.awaitHeld();
       }
 
-      for (FutureTask<CompletableFuture<Long>> copy : copies) {
-        assertThat(await(copy.get())).as("flush index at the reply").isEqualTo(index);
+      for (FutureTask<Long> copy : copies) {
+        assertThat(copy.get()).as("flush index at the reply").isEqualTo(index);
       }
     }
   }
@@ -138,8 +138,8 @@ class FollowerDurabilityTest {
   }
 
   /** Sends a batch, and gives the follower's flush index at the time of its acknowledgement. */
-  private FutureTask<CompletableFuture<Long>> copy(AppendEntriesRequestProto batch) {
-    return new FutureTask<>(() -> guard.append(batch).thenApply(this::flushIndexAt));
+  private FutureTask<Long> copy(AppendEntriesRequestProto batch) {
+    return new FutureTask<>(() -> await(guard.append(batch).thenApply(this::flushIndexAt)));
   }
 
   private long flushIndexAt(AppendEntriesReplyProto reply) {

@@ -67,7 +67,7 @@ public final class OverlappingFaults {
               new Fault.SlowDisk(running, Duration.ofMillis(random.nextInt(300, 4_000))));
       case HANG_FSYNC -> nemesis.strike(new Fault.SlowDisk(running, FOR_EVER));
       case ROT -> {
-        FileKind kind = FileKind.values()[random.nextInt(FileKind.values().length)];
+        FileKind kind = List.of(FileKind.values()).get(random.nextInt(FileKind.values().length));
         return rot(rottenNode.orElse(nodes.get(0)), kind, random);
       }
     }
