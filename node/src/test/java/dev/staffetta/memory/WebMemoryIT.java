@@ -118,7 +118,7 @@ final class WebMemoryIT {
 
   @Test
   void aBurstOfCardsOnOneConnectionIsQueued(SmallHeapNode node) throws Exception {
-    WebUser user = USERS.get(WebUser.Transport.HTTP_2.ordinal());
+    WebUser user = USERS.get(List.of(WebUser.Transport.values()).indexOf(WebUser.Transport.HTTP_2));
     String put =
         "PUT $BOOK/burst BEGIN:VCARD~VERSION:3.0~UID:burst~FN:B~NOTE:<<1400*$LINE~ >>x~END:VCARD~";
     WebUser.Request request = user.prepare(new WebLoad("", 1, "", put));

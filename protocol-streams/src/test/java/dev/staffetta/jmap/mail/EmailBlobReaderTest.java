@@ -15,8 +15,12 @@ final class EmailBlobReaderTest {
       String mail =
           alice.put(
               "INBOX",
-              "Content-Type: application/octet-stream\nContent-Transfer-Encoding: base64\n\n"
-                  + "U3ViamVjdDogaGkNCg0K\n");
+              """
+              Content-Type: application/octet-stream
+              Content-Transfer-Encoding: base64
+
+              U3ViamVjdDogaGkNCg0K
+              """);
       String blob =
           alice
               .call("Email/get", "{\"ids\":[\"" + mail + "\"]}")
