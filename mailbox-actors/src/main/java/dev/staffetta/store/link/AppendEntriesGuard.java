@@ -129,11 +129,13 @@ final class AppendEntriesGuard {
       endWrite(partition, write);
       throw e;
     }
+    // Ratis refuses a request at once, before it touches the log, and writes on another thread.
+    boolean writing = !reply.isDone();
     var unused =
         reply
             .whenComplete(
                 (answer, failure) -> {
-                  if (failure != null) {
+                  if (failure != null && writing) {
                     // Ratis chains each append to the one before, so all later ones would fail too.
                     ReplicaStopper.stop(replica, "an append has failed: " + Stages.cause(failure));
                   }

@@ -39,6 +39,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -135,12 +136,16 @@ class PeerLinkPoolTest {
         (proxy, method, arguments) ->
             method.getName().equals("getMemberId")
                 ? RaftGroupMemberId.valueOf(RaftPeerId.valueOf("follower"), group)
-                : stub(DivisionInfo.class, RaftPeerRole.FOLLOWER));
+                : runningFollower());
   }
 
-  /** Gives the same answer to every call. */
-  private static <T> T stub(Class<T> type, Object answer) {
-    return Reflection.newProxy(type, (proxy, method, arguments) -> answer);
+  private static DivisionInfo runningFollower() {
+    return Reflection.newProxy(
+        DivisionInfo.class,
+        (proxy, method, arguments) ->
+            method.getName().equals("getLifeCycleState")
+                ? LifeCycle.State.RUNNING
+                : RaftPeerRole.FOLLOWER);
   }
 
   private static CompletableFuture<AppendEntriesReplyProto> appended(
