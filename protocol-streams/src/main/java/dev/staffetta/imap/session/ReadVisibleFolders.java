@@ -3,6 +3,7 @@ package dev.staffetta.imap.session;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
+import dev.staffetta.imap.search.SearchMemory;
 import dev.staffetta.memory.MemoryBudget;
 import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
@@ -56,20 +57,21 @@ record ReadVisibleFolders(AccountId user, Optional<List<String>> names)
   /**
    * Reads the folders, and continues once the command has reserved for them and for a response
    * about each. Others decide how many folders they share with the user, so the reservation is
-   * limited to what can be granted.
+   * limited to what can be granted. A command holds no folders while it waits, but reads them
+   * again.
    */
   void reserving(ImapStepBuilder step, Continuation<ImapStepBuilder, VisibleFolders> then) {
     step.ask(
         this,
-        (t, folders) ->
-            t.reserve(
-                MemoryUse.BUFFERS,
-                Math.min(
-                    2 * folders.tree().weightInBytes(), MemoryBudget.node().limitInBytes() / 8),
-                u ->
-                    u.ask(
-                        environment -> environment.visibleFolders().withCurrentRights(folders),
-                        then)));
+        (t, folders) -> {
+          long bytes =
+              Math.min(2 * folders.tree().weightInBytes(), MemoryBudget.node().limitInBytes() / 8);
+          if (bytes <= SearchMemory.MAX_UNRESERVED_BYTES) {
+            then.resume(t, folders);
+          } else {
+            t.reserve(MemoryUse.BUFFERS, bytes, u -> u.ask(this, then));
+          }
+        });
   }
 
   @Override
