@@ -16,6 +16,12 @@ public final class ImapSessionWeight {
   /** Of a response that lists flags: cached, written, and waiting for the client. */
   private static final long FLAG_LIST_COPIES = 5;
 
+  /** A message that is longer than this arrives in several reads. */
+  private static final long READ_BYTES = 64 * 1024;
+
+  /** Of an upload's reads: in the socket's stage, in the framer, and on the way to the spool. */
+  private static final long UPLOAD_BYTES = 4 * READ_BYTES;
+
   /** The keywords that were measured last. They rarely change, and then compare by identity. */
   private List<String> keywords = List.of();
 
@@ -40,7 +46,8 @@ public final class ImapSessionWeight {
   }
 
   /**
-   * The NOTIFY request in force, and room to report a message with all of its mailbox's keywords.
+   * The NOTIFY request in force, the buffers of a long upload, and room to report a message with
+   * all of its mailbox's keywords.
    */
   public long ofState(ImapState state) {
     List<String> current =
@@ -49,7 +56,11 @@ public final class ImapSessionWeight {
       flagListBytes = ofFlagList(current);
     }
     keywords = current;
-    return flagListBytes + state.notifications().map(NotifyState::requestBytes).orElse(0L);
+    boolean isUploading =
+        state.reading() instanceof AppendHandler append && append.toCome() > READ_BYTES;
+    return flagListBytes
+        + (isUploading ? UPLOAD_BYTES : 0)
+        + state.notifications().map(NotifyState::requestBytes).orElse(0L);
   }
 
   static long ofFlagList(List<String> keywords) {
