@@ -185,7 +185,7 @@ class SecondFaultTest {
 
     cluster.open(follower);
 
-    soon().until(() -> cluster.node(follower).reader(0).get(bytes("later")).isPresent());
+    awaitKey(follower, "later");
   }
 
   /** A power cut has taken LevelDB's writes, and the restarted node is slow to replay its log. */
@@ -298,7 +298,10 @@ class SecondFaultTest {
     cluster.all().forEach(store -> store.replicas().updateNodeAddresses(List.of(address)));
   }
 
-  /** The barrier fetches the commit index, which a heartbeat would bring only after a minute. */
+  /**
+   * The barrier fetches the commit index, which a heartbeat would bring only after a minute. Reads
+   * fail while a snapshot replaces LevelDB.
+   */
   private void awaitKey(int node, String key) {
     soon()
         .ignoreExceptions()
