@@ -185,7 +185,7 @@ final class DoubleFaultScenario implements Scenario {
           case ERASURE -> trigger.erasure();
           case RESTORE -> trigger.restore(restore.orElseThrow());
         };
-    strikes.strikeInside(begun);
+    strikes.strikeInside(begun, trigger);
     strikes.end(begun);
     awaitCaughtUp();
     faults.noteHealthy();

@@ -1,12 +1,11 @@
 package dev.staffetta.nemesis;
 
 import static dev.staffetta.nemesis.fault.RecoveryStep.CANDIDACY;
+import static dev.staffetta.nemesis.fault.RecoveryStep.DELETE_LOG;
 import static dev.staffetta.nemesis.fault.RecoveryStep.ELECTED;
-import static dev.staffetta.nemesis.fault.RecoveryStep.ERASE_LOG;
 import static dev.staffetta.nemesis.fault.RecoveryStep.ERASE_METADATA;
 import static dev.staffetta.nemesis.fault.RecoveryStep.ERASE_TABLES;
 import static dev.staffetta.nemesis.fault.RecoveryStep.REJOIN;
-import static dev.staffetta.nemesis.fault.RecoveryStep.REKEY_LOG;
 import static dev.staffetta.nemesis.fault.RecoveryStep.REKEY_METADATA;
 import static dev.staffetta.nemesis.fault.RecoveryStep.REKEY_VOLUME;
 import static dev.staffetta.nemesis.fault.RecoveryStep.RESTORE_MESSAGES;
@@ -151,9 +150,21 @@ final class RecoveryTrigger {
   Begun snapshot() throws IOException, InterruptedException {
     int absent = any(faults.others(leader));
     strikes.strike(any(Strike.KILL, Strike.POWER_CUT, Strike.CUT_RAFT), absent);
-    writeBallast(1);
-    long missed = partitionAt(leader).appliedIndex();
-    writeBallast(BALLAST_MEGABYTES);
+    leaveBehind(absent);
+    int source = SplitInjector.leader(partitionAt(leader));
+    Step step = any(SNAPSHOT_BEGUN, SNAPSHOT_RECEIVED, SNAPSHOT_INSTALL);
+    faults.resume(List.of(absent));
+    Breakpoints held = new Breakpoints(cluster, step, List.of(absent));
+    cluster.healLinks(true);
+    return lagging(new Begun(await(held, step, List.of(absent)), source, held));
+  }
+
+  /** Writes until the other two nodes have truncated the log that an absent one needs. */
+  void leaveBehind(int absent) throws IOException, InterruptedException {
+    int writer = faults.others(absent).get(0);
+    writeBallast(writer, 1);
+    long missed = partitionAt(writer).appliedIndex();
+    writeBallast(writer, BALLAST_MEGABYTES);
     Await.until(
         "the others have truncated the log that node" + absent + " needs",
         BEGINS_WITHIN,
@@ -166,22 +177,17 @@ final class RecoveryTrigger {
           }
           return true;
         });
-    int source = SplitInjector.leader(partitionAt(leader));
-    Step step = any(SNAPSHOT_BEGUN, SNAPSHOT_RECEIVED, SNAPSHOT_INSTALL);
-    faults.resume(List.of(absent));
-    Breakpoints held = new Breakpoints(cluster, step, List.of(absent));
-    cluster.healLinks(true);
-    return lagging(new Begun(await(held, step, List.of(absent)), source, held));
+    strikes.say("waited until node " + absent + " needs a snapshot of partition " + partition);
   }
 
-  private void writeBallast(int megabytes) throws IOException, InterruptedException {
+  private void writeBallast(int node, int megabytes) throws IOException, InterruptedException {
     String account = AccountPartitioner.stayingIn(partition, DoubleFaultScenario.PARTITIONS);
     Await.until(
-        "the two other nodes accept mail",
+        "node" + node + " accepts mail",
         BEGINS_WITHIN,
         () -> {
           try {
-            SplitInjector.writeBallast(context, leader, account, megabytes, new Random());
+            SplitInjector.writeBallast(context, node, account, megabytes, new Random());
             return true;
           } catch (IOException failover) {
             return false;
@@ -209,17 +215,17 @@ final class RecoveryTrigger {
   }
 
   Begun rotation(RotationProof rotations) throws IOException, InterruptedException {
-    writeBallast(1);
+    writeBallast(leader, 1);
     return request(
-        any(REKEY_METADATA, REKEY_VOLUME, REKEY_LOG),
+        any(REKEY_METADATA, REKEY_VOLUME, DELETE_LOG),
         List.of(any(cluster.numbers())),
         () -> rotations.request(0));
   }
 
   Begun erasure() throws IOException, InterruptedException {
-    writeBallast(1);
+    writeBallast(leader, 1);
     return request(
-        any(ERASE_METADATA, ERASE_LOG, ERASE_TABLES),
+        any(ERASE_METADATA, DELETE_LOG, ERASE_TABLES),
         List.of(any(cluster.numbers())),
         () -> admin.call("POST", "/v1/store/erasure", "", 0, BEGINS_WITHIN));
   }

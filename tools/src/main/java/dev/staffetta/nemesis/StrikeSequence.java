@@ -13,10 +13,6 @@ import java.util.function.Consumer;
 
 /** Chooses, times and prints the faults of one round of {@link DoubleFaultScenario}. */
 final class StrikeSequence {
-  /** What follows a fault that leaves data unsynced is most often what destroys such data. */
-  private static final List<Strike> AFTER_UNSYNCED =
-      List.of(Strike.POWER_CUT, Strike.POWER_CUT, Strike.RESTART);
-
   /** Enough for the clients to have written to each partition. */
   private static final int WRITES = 12;
 
@@ -61,35 +57,58 @@ final class StrikeSequence {
   }
 
   /** Strikes inside a recovery, lets it continue, and often strikes again. */
-  void strikeInside(Begun begun) throws IOException, InterruptedException {
-    // What a node promises while its disk hangs takes two more faults to test, so that is favoured.
-    Strike strike = random.nextInt(4) == 0 ? Strike.HANG_FSYNC : any(List.of(Strike.values()));
+  void strikeInside(Begun begun, RecoveryTrigger trigger) throws IOException, InterruptedException {
+    switch (random.nextInt(4)) {
+      case 0 -> loseUnsyncedData(begun);
+      case 1 -> keepAway(begun, trigger);
+      default -> strikeAtRandom(begun);
+    }
+  }
+
+  /** A restart hides what was not fsynced, and only a power cut shows it. */
+  private void loseUnsyncedData(Begun begun) throws IOException, InterruptedException {
     List<Integer> victims = victims(begun);
+    strikeAndRelease(begun, Strike.HANG_FSYNC, victims);
+    // Briefly, because the kernel writes everything back within about 30 seconds.
+    awaitWrites(FAILOVER);
+    if (random.nextInt(4) > 0) {
+      strike(Strike.RESTART, victims);
+      letItWork(Strike.RESTART);
+    }
+    strike(Strike.POWER_CUT, random.nextBoolean() ? victims : cluster.numbers());
+  }
+
+  /** The recovering node falls so far behind that it needs a snapshot as well. */
+  private void keepAway(Begun begun, RecoveryTrigger trigger)
+      throws IOException, InterruptedException {
+    cluster.healLinks(true);
+    faults.resume(faults.others(begun.recovering()));
+    Strike strike = any(List.of(Strike.CUT_RAFT, Strike.CUT_RAFT, Strike.KILL, Strike.POWER_CUT));
+    strikeAndRelease(begun, strike, List.of(begun.recovering()));
+    trigger.leaveBehind(begun.recovering());
+  }
+
+  private void strikeAtRandom(Begun begun) throws IOException, InterruptedException {
+    Strike strike = any(List.of(Strike.values()));
+    strikeAndRelease(begun, strike, victims(begun));
+    letItWork(strike);
+    for (int more = 0; more < 2 && random.nextInt(3) > 0; more++) {
+      strike = any(List.of(Strike.values()));
+      strike(strike, victims(begun));
+      letItWork(strike);
+    }
+  }
+
+  private void strikeAndRelease(Begun begun, Strike strike, List<Integer> victims)
+      throws IOException, InterruptedException {
     try (var held = begun.held()) {
       strike(strike, victims);
     }
-    for (int more = 0; more < 2; more++) {
-      boolean leavesUnsynced =
-          List.of(Strike.HANG_FSYNC, Strike.SLOW_FSYNC, Strike.RESTART).contains(strike);
-      boolean goesOn = random.nextDouble() < (leavesUnsynced ? 0.9 : 0.6);
-      letItWork(strike);
-      if (!goesOn) {
-        return;
-      }
-      strike = any(leavesUnsynced ? AFTER_UNSYNCED : List.of(Strike.values()));
-      if (!leavesUnsynced) {
-        victims = victims(begun);
-      } else if (random.nextBoolean()) {
-        victims = cluster.numbers();
-      }
-      strike(strike, victims);
-    }
-    letItWork(strike);
   }
 
   private void letItWork(Strike strike) throws IOException, InterruptedException {
     switch (strike) {
-      case HANG_FSYNC, SLOW_FSYNC -> Thread.sleep(HANGS_FOR.toMillis());
+      case HANG_FSYNC, SLOW_FSYNC, PAUSE -> Thread.sleep(HANGS_FOR.toMillis());
       case RESTART -> {
         Await.within(START, this::hasEveryNodeStarted);
         awaitWrites(FAILOVER);

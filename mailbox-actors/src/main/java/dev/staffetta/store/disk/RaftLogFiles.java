@@ -95,8 +95,8 @@ public record RaftLogFiles(Path directory) {
       long last = segment.last().orElse(Long.MAX_VALUE);
       long beforeNext = i + 1 < segments.size() ? segments.get(i + 1).first() - 1 : last;
       if (beforeNext <= appliedIndex && (last != beforeNext || !segment.scan().isClean())) {
-        log.warn(
-            "Deleting the Raft log up to {}, which is damaged or precedes a gap", segment.path());
+        String reason = last == beforeNext ? "is damaged" : "precedes a gap";
+        log.warn("Deleting the Raft log up to a segment that {}: {}", reason, segment.path());
         for (RaftLogSegment applied : segments.subList(0, i + 1)) {
           applied.delete();
         }

@@ -18,12 +18,10 @@ public enum RecoveryStep implements Step {
   REKEY_METADATA("dev.staffetta.store.replica.ReplicaRewriter", "step"),
   /** LevelDB has the new key, and a volume is next. */
   REKEY_VOLUME("dev.staffetta.store.replica.ReplicaRewriter", "rewriteNext"),
-  /** The Raft log with the old key is being deleted. */
-  REKEY_LOG("dev.staffetta.store.replica.ReplicaRewriter", "truncate"),
+  /** A rotation or an erasure is about to close the Raft log's open segment, to delete it. */
+  DELETE_LOG("dev.staffetta.store.replica.RaftLogEraser", "roll"),
   /** An erasure is compacting LevelDB. */
   ERASE_METADATA("dev.staffetta.store.replica.ReplicaEraser", "isHeldByViews"),
-  /** An erasure is deleting the Raft log. */
-  ERASE_LOG("dev.staffetta.store.replica.ReplicaEraser", "truncate"),
   /** An erasure has deleted the Raft log, and LevelDB's old tables are next. */
   ERASE_TABLES("dev.staffetta.store.replica.ReplicaEraser", "deleteReplacedFiles"),
   /** A restore has created a folder, and a batch of its messages has arrived. */

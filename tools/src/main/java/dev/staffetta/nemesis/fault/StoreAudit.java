@@ -19,6 +19,7 @@ public final class StoreAudit {
   /** What a node logs when it begins to rebuild a replica. */
   public static final String REBUILT = "discarding the local replica";
 
+  private static final String LOG_DAMAGE = "a segment that is damaged";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NAME = "the store audit";
   private static final List<String> DIVERGED =
@@ -28,7 +29,7 @@ public final class StoreAudit {
   private final HistoryRecorder recorder;
   private final Map<String, Long> repaired = new HashMap<>();
   private final Map<Integer, Integer> rebuilds = new HashMap<>();
-  private final Set<String> divergences = new HashSet<>();
+  private final Set<String> seenLines = new HashSet<>();
   private final Set<Replica> mayBeRebuilt = new HashSet<>();
 
   private record Replica(int node, int partition) {}
@@ -88,6 +89,11 @@ public final class StoreAudit {
         }
       }
       rebuilds.put(number, lines.size());
+      for (String line : cluster.linesInLog(number, LOG_DAMAGE)) {
+        if (seenLines.add(line) && !damaged.contains(number)) {
+          recorder.complain(NAME, "node" + number, "a Raft log had lost entries: " + line);
+        }
+      }
     }
     mayBeRebuilt.clear();
   }
@@ -97,7 +103,7 @@ public final class StoreAudit {
     for (int number : cluster.numbers()) {
       for (String text : DIVERGED) {
         for (String line : cluster.linesInLog(number, text)) {
-          if (divergences.add(line)) {
+          if (seenLines.add(line)) {
             recorder.complain(NAME, "node" + number, "a scrub found differing replicas: " + line);
           }
         }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class StoreFiles {
   private static final int FLIPPED_BITS = 20;
   private static final int ROTTEN_BYTES = 3;
+  private static final int NEWEST_BYTES = 2 << 10;
   private static final int TORN_TAIL_BYTES = 128 << 10;
 
   private final Path node;
@@ -29,19 +30,21 @@ final class StoreFiles {
   void flipBits(Random random) throws IOException {
     List<Path> volumes = volumes();
     for (int i = 0; i < FLIPPED_BITS && !volumes.isEmpty(); i++) {
-      flipBits(volumes.get(random.nextInt(volumes.size())), 1, random);
+      flipBits(volumes.get(random.nextInt(volumes.size())), 1, Integer.MAX_VALUE, random);
     }
   }
 
-  /** Changes a few bytes of each file of a kind. */
+  /** Changes a few bytes of each file of a kind; often the newest, which have the fewest copies. */
   void rot(FileKind kind, Random random) throws IOException {
+    int lastBytes = random.nextBoolean() ? NEWEST_BYTES : Integer.MAX_VALUE;
     for (Path file : files(kind)) {
-      flipBits(file, ROTTEN_BYTES, random);
+      flipBits(file, ROTTEN_BYTES, lastBytes, random);
     }
   }
 
   /** Spares the zeros at the end, which are preallocated and may be written at any moment. */
-  private static void flipBits(Path path, int count, Random random) throws IOException {
+  private static void flipBits(Path path, int count, int lastBytes, Random random)
+      throws IOException {
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       byte[] bytes = Files.readAllBytes(path);
@@ -50,7 +53,7 @@ final class StoreFiles {
         used--;
       }
       for (int i = 0; i < count && used > 0; i++) {
-        int offset = random.nextInt(used);
+        int offset = used - 1 - random.nextInt(Math.min(used, lastBytes));
         bytes[offset] ^= (byte) (1 << random.nextInt(8));
         file.write(ByteBuffer.wrap(bytes, offset, 1), offset);
       }
