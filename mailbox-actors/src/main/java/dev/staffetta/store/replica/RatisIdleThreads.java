@@ -1,11 +1,15 @@
 package dev.staffetta.store.replica;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitForSignal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,17 +43,28 @@ final class RatisIdleThreads {
   /**
    * Wakes the thread that applies the log. Ratis' own signal is lost unless the thread is already
    * waiting, so Ratis polls every 100 ms. This one is kept until the thread takes it.
+   *
+   * <p>A close signals too, and then waits until the thread has applied all committed entries. If
+   * one of them fails, that would be for ever. So the wait is limited, and the log keeps the rest.
    */
   private static final class LatchedSignal extends AwaitForSignal {
 
     /** Installing a snapshot moves the commit index without a signal. */
     private static final long MAX_WAIT_SECONDS = 10;
 
+    private static final Executor AFTER_CLOSE_TIMEOUT =
+        CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS);
+
+    /** The last entry to apply; Ratis leaves it null until the close. */
+    private final AtomicReference<Long> stopIndex;
+
     /** Starts signalled, for a signal that was sent to the one that this replaces. */
     private final Semaphore signals = new Semaphore(1);
 
-    LatchedSignal(Object name) {
-      super(name);
+    @SuppressWarnings("unchecked")
+    LatchedSignal(Object updater) throws ReflectiveOperationException {
+      super(updater);
+      stopIndex = (AtomicReference<Long>) RatisFields.get(updater, "stopIndex");
     }
 
     @Override
@@ -62,6 +77,9 @@ final class RatisIdleThreads {
     public void signal() {
       if (signals.availablePermits() == 0) {
         signals.release();
+      }
+      if (stopIndex.get() != null) {
+        AFTER_CLOSE_TIMEOUT.execute(() -> stopIndex.set(RaftLog.INVALID_LOG_INDEX));
       }
     }
   }

@@ -111,6 +111,18 @@ class FollowerDurabilityTest {
     assertThat(division(2)).isNotSameAs(follower);
   }
 
+  @Test
+  void aFollowerThatFailsWhileItClosesIsOpenedAgain() throws Exception {
+    RatisInternals.failNextEntryWhileClosing(follower);
+    write("second");
+
+    // The barrier fetches the commit index, so that the follower applies the entry.
+    var unused = cluster.node(2).barrier(0);
+
+    soon().ignoreExceptions().until(() -> !division(2).equals(follower));
+    write("third");
+  }
+
   /** The killed process may have written entries without an fsync, which are then resent. */
   @Test
   void aReopenedLogIsFsyncedBeforeItsEntriesAreAcknowledgedAgain() throws Exception {

@@ -1,13 +1,17 @@
 package dev.staffetta.store.replica;
 
+import static dev.staffetta.store.StoreCluster.soon;
 import static dev.staffetta.store.TestStores.await;
 
+import com.google.common.reflect.Reflection;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /** Injects faults into a running replica's Raft log. */
@@ -53,6 +57,29 @@ public final class RatisInternals {
     Object last = RatisFields.get(RatisFields.get(replica, "appendLogTermIndices"), "future");
     ((AtomicReference<CompletableFuture<Void>>) last)
         .set(CompletableFuture.failedFuture(new IOException("an earlier append has failed")));
+  }
+
+  /** Closes a replica while it applies its next entry, and then lets that entry fail. */
+  public static void failNextEntryWhileClosing(RaftServer.Division replica)
+      throws ReflectiveOperationException {
+    Object updater =
+        ((Supplier<?>) RatisFields.get(RatisFields.get(replica, "state"), "stateMachineUpdater"))
+            .get();
+    AtomicReference<?> stopIndex = (AtomicReference<?>) RatisFields.get(updater, "stopIndex");
+    StateMachine real = replica.getStateMachine();
+    RatisFields.set(
+        replica,
+        "stateMachine",
+        Reflection.newProxy(
+            StateMachine.class,
+            (proxy, method, arguments) -> {
+              if (!method.getName().equals("applyTransaction")) {
+                return method.invoke(real, arguments);
+              }
+              new Thread(replica::close).start();
+              soon().until(() -> stopIndex.get() != null);
+              throw new IllegalStateException("the disk has failed");
+            }));
   }
 
   /** Whether a second copy of the batch that a follower is writing waits for the reply. */
