@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovery of a replica whose files are damaged or missing. */
 @Tag("release")
@@ -105,11 +107,15 @@ class ReplicaRenewalTest {
     awaitEqual(node, 400);
   }
 
-  @Test
-  void aDamagedReplicaOfTwoIsFetchedFromTheOther() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedReplicaOfTwoIsFetchedFromTheOther(boolean wasNoticedBefore) throws Exception {
     cluster = StoreCluster.of(2, directory, SETTINGS);
     write(0, 100);
     int node = 3 - cluster.number(cluster.leader(0));
+    if (wasNoticedBefore) {
+      ReplicaTestAccess.directory(cluster.node(node), 0).markDamaged("by a scrub");
+    }
     cluster.stop(node);
     for (Path manifest : files(node, name -> name.startsWith("MANIFEST"))) {
       flip(manifest, 20, 3);

@@ -82,6 +82,12 @@ public record RaftGroupDirectory(Path root, String partition) {
         .toList();
   }
 
+  /** How many replicas the group has. It may be any number if this node is not recorded as one. */
+  public int replicaCount(String node) {
+    List<String> peers = peers();
+    return peers.contains(node) ? peers.size() : Integer.MAX_VALUE;
+  }
+
   /** The peers recorded in the directory, with their addresses; empty if none are recorded. */
   public List<RaftPeer> raftPeers() {
     return configuration().getConfigurationEntry().getPeersList().stream()
@@ -92,14 +98,17 @@ public record RaftGroupDirectory(Path root, String partition) {
   /**
    * Whether the term and the log prove what the replica has voted for and acknowledged, even if its
    * LevelDB is replaced by an older one. An empty log proves nothing, but in a group of two the
-   * other peer has every committed entry. Reads the whole log.
+   * other peer has every committed entry. Reads the whole log, which must be closed, and truncates
+   * an interrupted write.
    */
-  public boolean canVouchWithoutLevelDb() throws IOException {
+  public boolean canVouchWithoutLevelDb(String node) throws IOException {
     Path meta = current().resolve(META_FILE);
+    RaftLogFiles raftLog = new RaftLogFiles(current());
     try {
+      raftLog.truncateTornTail(replicaCount(node));
       return Files.exists(meta)
           && Files.size(meta) > 0
-          && (new RaftLogFiles(current()).requireIntactAfter(-1) >= 0 || peers().size() == 2);
+          && (raftLog.requireIntactAfter(-1) >= 0 || peers().size() == 2);
     } catch (DamagedReplicaException e) {
       return false;
     }

@@ -44,7 +44,7 @@ public record RaftLogFiles(Path directory) {
   }
 
   /** Truncates an interrupted write from the log of a replica whose LevelDB is damaged. */
-  public void truncateTornTail(int replicas) throws IOException {
+  void truncateTornTail(int replicas) throws IOException {
     finishRoll();
     RaftLogTailRepair.truncateTornTail(directory, -1, replicas);
   }

@@ -242,22 +242,12 @@ public final class PartitionStateMachine extends BaseStateMachine {
 
   /** Also checks and repairs the Raft log, which Ratis opens after this state machine. */
   private void openFiles(String node) throws IOException {
-    List<String> peers = new RaftGroupDirectory(directory.root(), listener.toString()).peers();
-    int replicas = peers.contains(node) ? peers.size() : Integer.MAX_VALUE;
-    RaftLogFiles raftLog = new RaftLogFiles(directory.current());
-    try {
-      open(OptionalInt.empty());
-    } catch (DamagedReplicaException e) {
-      if (replicas > 1) {
-        // LevelDB is replaced without a leader only if the log is intact.
-        raftLog.truncateTornTail(replicas);
-      }
-      throw e;
-    }
+    open(OptionalInt.empty());
     logKeys = LogKeys.open(directory, keyRing());
     // Opening LevelDB has fsynced what it replayed, but not the names of its new files.
     DurableFile.forceDirectory(directory.level());
-    raftLog.prepare(durablePosition, replicas);
+    int replicas = new RaftGroupDirectory(directory.root(), listener.toString()).replicaCount(node);
+    new RaftLogFiles(directory.current()).prepare(durablePosition, replicas);
   }
 
   /**

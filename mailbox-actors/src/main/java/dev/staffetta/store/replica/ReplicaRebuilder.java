@@ -279,7 +279,7 @@ final class ReplicaRebuilder implements AutoCloseable {
     }
     for (RaftPeer other : others.values()) {
       if (info(partition, other).isPresent() && isWorthRefilling(partition)) {
-        if (!partition.directory().canVouchWithoutLevelDb()) {
+        if (!partition.directory().canVouchWithoutLevelDb(self.node())) {
           lastRefillNanos.put(partition, System.nanoTime());
           warnOnce(
               partition,
