@@ -27,22 +27,27 @@ public final class ImapSessionWeight {
 
   private long flagListBytes;
 
-  /** The parsed form of a frame. A message goes to the spool, and so takes nothing. */
+  /**
+   * The parsed form of a frame. A message goes to the spool, and so takes nothing. Before the
+   * login, no command is kept in its parsed form.
+   */
   public static long ofFrame(ImapState state, ImapFrame frame) {
+    long perLineOctet = state.isAuthenticated() ? PARSED_BYTES_PER_OCTET : 1;
     if (frame instanceof ImapFrame.Line line) {
-      return PARSED_BYTES_PER_OCTET * line.text().size();
+      return perLineOctet * line.text().size();
     }
     if (frame instanceof ImapFrame.LineWithLiteral line) {
-      return PARSED_BYTES_PER_OCTET * line.text().size();
+      return perLineOctet * line.text().size();
     }
     return frame instanceof ImapFrame.Chunk chunk && state.reading() instanceof ImapCommandAssembler
-        ? BYTES_PER_LITERAL_OCTET * chunk.bytes().size()
+        ? (state.isAuthenticated() ? BYTES_PER_LITERAL_OCTET : 1) * chunk.bytes().size()
         : 0;
   }
 
-  /** Whether a command has begun to arrive and has no tagged reply yet. */
+  /** Whether a command has begun to arrive, and what has arrived is kept. */
   public static boolean isWithinCommand(ImapState state) {
-    return !state.reading().equals(ImapInputHandler.COMMAND);
+    return !state.reading().equals(ImapInputHandler.COMMAND)
+        && !(state.reading() instanceof RejectedCommandSkipper);
   }
 
   /**
