@@ -345,8 +345,10 @@ public final class MemoryBudget {
             > accountShareOf(reservable)) {
       return false;
     }
+    // A request has a limit of its own, which an account's only one can reach on a busy node too.
+    boolean isOnlyRequest = use == MemoryUse.HTTP && heldBy(account) == 0;
     return reservedBytes.get() + nodeBytes <= reservable
-        && accountBytes <= accountShareOf(reservable);
+        && (isOnlyRequest || accountBytes <= accountShareOf(reservable));
   }
 
   /**
@@ -468,6 +470,13 @@ public final class MemoryBudget {
       }
       shrinkCaches();
       return true;
+    }
+
+    /** For memory that is in use already. */
+    void growUnconditionally(long bytes) {
+      synchronized (MemoryBudget.this) {
+        add(bytes);
+      }
     }
 
     @Override

@@ -60,12 +60,17 @@ public final class RequestGate {
     return new RequestMemory(this);
   }
 
-  /** Waits for a reservation. What the request already uses is charged meanwhile. */
-  CompletionStage<Reservation> await(String owner, long bytes, long usedBytes) {
+  /**
+   * Waits for a reservation. What the request already uses is charged meanwhile.
+   *
+   * @param release gives up the request's reservation; not run if it may not wait
+   */
+  CompletionStage<Reservation> await(String owner, long bytes, long usedBytes, Runnable release) {
     if (!addWaiter(owner, usedBytes)) {
       return CompletableFuture.failedStage(busy());
     }
     budget.charge(MemoryUse.HTTP, usedBytes);
+    release.run();
     CompletableFuture<Reservation> result =
         budget.reserve(MemoryUse.HTTP, owner, bytes).toCompletableFuture();
     makeRoomUntil(result, owner, bytes);

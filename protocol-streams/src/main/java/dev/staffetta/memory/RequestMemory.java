@@ -37,6 +37,8 @@ public final class RequestMemory implements AutoCloseable {
   /** A request with many steps must not wait in vain for each. */
   private volatile boolean hasWaitedInVain;
 
+  private volatile long lastRoomBytes;
+
   // The fields below are guarded by this object's lock.
   private Optional<MemoryBudget.Held> reservation = Optional.empty();
   private long reservedBytes;
@@ -69,6 +71,7 @@ public final class RequestMemory implements AutoCloseable {
    * @return refused with UNAVAILABLE if the wait is too long
    */
   public CompletionStage<Void> reserve(long bytes) {
+    lastRoomBytes = bytes;
     if (tryReserve(bytes)) {
       return CompletableFuture.completedStage(null);
     }
@@ -76,10 +79,20 @@ public final class RequestMemory implements AutoCloseable {
       return CompletableFuture.failedStage(gate.busy());
     }
     long wanted = withinLimit(bytes) - FREE_BYTES;
-    shrinkTo(0);
-    return gate.await(owner, wanted, usedBytes())
-        .whenComplete((granted, failure) -> hasWaitedInVain = failure != null)
+    return gate.await(owner, wanted, usedBytes(), () -> shrinkTo(0))
+        .whenComplete(
+            (granted, failure) -> {
+              hasWaitedInVain = failure != null;
+              if (failure != null) {
+                holdWhatIsUsed();
+              }
+            })
         .thenAccept(granted -> adopt(granted, wanted));
+  }
+
+  /** Makes room to keep so much more, and then to repeat the step that has reserved last. */
+  public CompletionStage<Void> reserveWithLastStep(long bytes) {
+    return reserve(bytes + lastRoomBytes);
   }
 
   /**
@@ -260,15 +273,29 @@ public final class RequestMemory implements AutoCloseable {
   }
 
   private synchronized boolean grow(long bytes) {
-    if (reservation.isEmpty()) {
-      reservation = Optional.of(gate.budget.new Held(MemoryUse.HTTP, owner));
-    }
-    if (isClosed || !reservation.get().tryGrow(bytes)) {
+    if (isClosed || !held().tryGrow(bytes)) {
       return false;
     }
     reservedBytes += bytes;
     gate.hold(this, true);
     return true;
+  }
+
+  /** A request that has waited in vain may still send what it has. */
+  private synchronized void holdWhatIsUsed() {
+    long missing = usedBytes - FREE_BYTES - reservedBytes;
+    if (missing > 0 && !isClosed) {
+      held().growUnconditionally(missing);
+      reservedBytes += missing;
+      gate.hold(this, true);
+    }
+  }
+
+  private synchronized MemoryBudget.Held held() {
+    if (reservation.isEmpty()) {
+      reservation = Optional.of(gate.budget.new Held(MemoryUse.HTTP, owner));
+    }
+    return reservation.get();
   }
 
   private synchronized void adopt(Reservation granted, long bytes) {

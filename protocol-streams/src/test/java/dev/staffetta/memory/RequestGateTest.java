@@ -14,6 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RequestGateTest {
   private static final long MB = 1 << 20;
@@ -79,6 +81,27 @@ final class RequestGateTest {
   void aRequestThatKeepsMuchDoesNotWait() {
     holding("a@a", 60);
     assertThat(holding("b@b", 20).reserve(40 * MB)).isCompletedExceptionally();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void aRequestThatFindsNoRoomStillCountsWhatItKeeps(int megabytes) {
+    MemoryBudget impatient = new MemoryBudget(128 * MB, Duration.ZERO);
+    RequestMemory request = new RequestGate(impatient).open();
+    request.add(megabytes * MB);
+    long kept = impatient.usedBytes(MemoryUse.HTTP);
+    impatient.charge(MemoryUse.SESSIONS, 128 * MB);
+    assertThat(request.reserve(40 * MB).toCompletableFuture()).failsWithin(WAIT);
+    assertThat(impatient.usedBytes(MemoryUse.HTTP)).isEqualTo(kept);
+    request.add(0);
+    request.close();
+    assertThat(impatient.usedBytes(MemoryUse.HTTP)).isZero();
+  }
+
+  @Test
+  void theLargestRequestFitsBesideManyIdleClients() {
+    budget.charge(MemoryUse.SESSIONS, 50 * MB);
+    assertThat(open("a@a").reserve(64 * MB)).isCompleted();
   }
 
   @Test
