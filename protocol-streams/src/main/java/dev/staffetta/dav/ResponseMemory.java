@@ -47,14 +47,9 @@ public final class ResponseMemory {
     addPage(items.stream().mapToLong(sizeInBytes).sum());
   }
 
-  /** Counts the pages of a long response in advance, while a refusal can still set its status. */
-  public void addRemainingPages() {
-    long growth;
-    synchronized (this) {
-      growth = BUFFERED_PAGES * largestPageBytes - bufferedBytes;
-      bufferedBytes += growth;
-    }
-    add(growth);
+  /** What the stream of a long response may yet buffer, with a margin for pages that vary. */
+  public synchronized long remainingBytes() {
+    return BUFFERED_PAGES * largestPageBytes - bufferedBytes + largestPageBytes / 4;
   }
 
   public static long sizeOf(ObjectInfo object) {

@@ -3,8 +3,10 @@ package dev.staffetta.dav;
 import com.google.common.reflect.Reflection;
 import dev.staffetta.dav.server.DavServer;
 import dev.staffetta.dialogue.InMemoryConnection;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.pekko.util.ByteString;
 
@@ -60,15 +63,23 @@ public final class MemoryDav {
   }
 
   public DavClient client(AccountId user) {
+    return client(user, server, reservedBytes::addAndGet, () -> {});
+  }
+
+  /** A client for one request. The action runs between the response's status and its body. */
+  DavClient client(AccountId user, RequestMemory memory, Runnable afterStatus) {
+    return client(user, server.guardedBy(new AuthorityGuard(), memory), memory::add, afterStatus);
+  }
+
+  private DavClient client(
+      AccountId user, DavServer handler, LongConsumer reserve, Runnable afterStatus) {
     return new DavClient(
         user,
         request -> {
           reservedBytes.set(0);
           DavResponse response =
-              server
-                  .handle(user, request, aborted, reservedBytes::addAndGet)
-                  .toCompletableFuture()
-                  .join();
+              handler.handle(user, request, aborted, reserve).toCompletableFuture().join();
+          afterStatus.run();
           ByteString body =
               response
                   .rest()

@@ -10,12 +10,16 @@ import com.google.common.reflect.Reflection;
 import dev.staffetta.dav.cal.CalDav;
 import dev.staffetta.dav.schedule.CalDavScheduling;
 import dev.staffetta.dav.xml.XmlNames;
+import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
+import dev.staffetta.memory.RequestGate;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.Rooms;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.ports.memory.MemoryAccountDataStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -153,6 +157,24 @@ final class ResponseSizeTest {
             "<cal:calendar-multiget>" + "<a/>".repeat(2000) + "</cal:calendar-multiget>")
         .expect(207);
     assertThat(server.reservedBytes()).isGreaterThan(100_000);
+  }
+
+  @Test
+  void aListingThatHasBegunEndsAlthoughMemoryRunsOut() {
+    int count = 400;
+    for (int i = 0; i < count; i++) {
+      String properties = "DTSTART:20300101T100000Z|DESCRIPTION:" + "x".repeat(100_000);
+      bob.put(bob.calendar() + i, calendar(component("VEVENT", "u" + i, properties))).expect(201);
+    }
+    MemoryBudget budget = new MemoryBudget(128 << 20, Duration.ZERO);
+    DavClient.Reply reply =
+        server
+            .client(
+                new AccountId("bob@example.com"),
+                new RequestGate(budget).open(),
+                () -> budget.charge(MemoryUse.SESSIONS, 128 << 20))
+            .send("REPORT", bob.calendar(), QUERY.formatted(""), "Depth: 1");
+    assertThat(reply.expect(207).body().size()).isGreaterThan(count * 100_000);
   }
 
   @Test

@@ -22,7 +22,6 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AuthorityGuard;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.GroupwareLimits;
-import dev.staffetta.ports.groupware.GroupwareStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,11 +53,11 @@ public final class DavServer {
 
   private final DavPorts ports;
   private final List<DavExtension> extensions;
-  private final GroupwareStore.Room room;
+  private final RequestMemory room;
 
   public DavServer(DavPorts ports, List<DavExtension> extensions) {
     this.ports = ports;
-    this.room = GroupwareStore.Room.UNLIMITED;
+    this.room = RequestMemory.unlimited();
     this.extensions =
         Stream.concat(Stream.of(new WebDav(), new AccessControl()), extensions.stream()).toList();
   }
@@ -66,7 +65,7 @@ public final class DavServer {
   private DavServer(DavServer shared, AuthorityGuard guard, RequestMemory memory) {
     this.ports = shared.ports.guardedBy(guard, memory);
     this.extensions = shared.extensions;
-    this.room = memory::reserve;
+    this.room = memory;
   }
 
   /** The server for one request of a login, which works only while that holds. */
@@ -274,6 +273,8 @@ public final class DavServer {
               memory.addPage(parts, ByteString::size);
               return join(parts);
             })
+        .zipWithIndex()
+        .mapAsync(1, chunk -> reserveForRest(chunk.first(), chunk.second(), memory))
         .prefixAndTail(1)
         .runWith(Sink.head(), ports.materializer())
         .thenApply(
@@ -284,8 +285,6 @@ public final class DavServer {
               boolean isWhole = first.size() < CHUNK_BYTES;
               if (isWhole) {
                 split.second().runWith(Sink.cancelled(), ports.materializer());
-              } else {
-                memory.addRemainingPages();
               }
               return new DavResponse(
                   response.status(),
@@ -293,6 +292,14 @@ public final class DavServer {
                   response.body().concat(first),
                   isWhole ? Optional.empty() : Optional.of(split.second()));
             });
+  }
+
+  /** A long response reserves for all of its stream while a refusal can still set its status. */
+  private CompletionStage<ByteString> reserveForRest(
+      ByteString chunk, long index, ResponseMemory memory) {
+    return index == 0 && chunk.size() >= CHUNK_BYTES
+        ? room.reserveWithLastStep(memory.remainingBytes()).thenApply(reserved -> chunk)
+        : completedFuture(chunk);
   }
 
   private static ByteString join(List<ByteString> parts) {
