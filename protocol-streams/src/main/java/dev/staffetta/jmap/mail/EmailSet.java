@@ -158,17 +158,21 @@ final class EmailSet implements JmapMethod {
     Set<String> keywords =
         email.hasNonNull("keywords") ? EmailPatch.keywords(email.get("keywords")) : Set.of();
     Instant now = Instant.now();
-    ComposedMessage composed =
-        new EmailComposer(
-                email,
-                ContentId.random(),
-                now,
-                context.account().domain(),
-                context.settings().maxRequestSizeInBytes(),
-                context.memory())
-            .compose();
-    return composed
-        .bytes(context)
+    Supplier<ComposedMessage> compose =
+        () ->
+            new EmailComposer(
+                    email,
+                    ContentId.random(),
+                    now,
+                    context.account().domain(),
+                    context.settings().maxRequestSizeInBytes(),
+                    context.memory())
+                .compose();
+    // Or else large drafts that grow side by side would all be refused halfway.
+    return context
+        .memory()
+        .retrying(() -> CompletableFuture.completedStage(compose.get()))
+        .thenCompose(composed -> composed.bytes(context))
         .thenCompose(
             bytes ->
                 new EmailSaver(context)
