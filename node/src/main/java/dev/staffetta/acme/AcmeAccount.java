@@ -83,6 +83,10 @@ final class AcmeAccount {
     return login;
   }
 
+  URI directoryUrl() {
+    return directoryUrl;
+  }
+
   /** The account's URL; empty until it is registered. */
   Optional<String> url() throws IOException, InterruptedException {
     return certificateStore

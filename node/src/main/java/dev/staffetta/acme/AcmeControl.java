@@ -37,7 +37,7 @@ public final class AcmeControl {
   public enum KeyAction {
     /** Create the next key unless there is one, and use it when DANE allows. */
     PREPARE,
-    /** The same without waiting for DANE. */
+    /** The same without waiting for DANE; refused if DANE needs a key that was never shown. */
     NOW,
     /** Create another key, since a prepared one may be stolen too, and use it at once. */
     COMPROMISED,
@@ -110,6 +110,9 @@ public final class AcmeControl {
     List<PublicKey> old = keys.currentKeys();
     KeyReplacement result = new KeyReplacement(false, List.of());
     if (action == KeyAction.CANCEL) {
+      if (keys.next().isEmpty() && domain.isEmpty()) {
+        throw new Refusal(Refusal.Code.CANNOT, "no new key is waiting; any earlier one is in use");
+      }
       keys.discardNext();
     } else if (old.isEmpty()) {
       // The first certificate's key is stored with its order.
@@ -124,6 +127,12 @@ public final class AcmeControl {
       List<PublishedTlsa> published = domain.isEmpty() ? await(tlsaRecords.get()) : List.of();
       result =
           new KeyReplacement(true, DaneRollover.of(published, old, next.getPublic()).records());
+      if (action == KeyAction.NOW && prepared.isEmpty() && !result.tlsaRecords().isEmpty()) {
+        throw new Refusal(
+            Refusal.Code.CANNOT,
+            "no new key is waiting, and another would not match the TLSA records;"
+                + " run 'tls replace-key' first, or use --compromised");
+      }
       keys.setNext(
           new NextKey(
               next, action != KeyAction.PREPARE || prepared.filter(NextKey::isForced).isPresent()));

@@ -135,7 +135,9 @@ public record AcmeReport(List<AcmeCertificate> certificates) {
                 one.error().isPresent()
                     || one.nextKey().isPresent()
                     || one.expiry().isBefore(now.plus(EXPIRY_WARNING)))
-        .map(one -> "ACME certificate of " + one.describe())
+        .map(
+            one ->
+                (one.owner().equals(ACCOUNT) ? "ACME " : "ACME certificate of ") + one.describe())
         .toList();
   }
 }

@@ -1,5 +1,7 @@
 package dev.staffetta.acme;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
@@ -276,9 +278,10 @@ final class CertificateRenewer {
             : Optional.empty();
     // Without its cause, a network error does not say what went wrong.
     String error =
-        failure instanceof AcmeNetworkException || failure.getMessage() == null
-            ? Throwables.getRootCause(failure).toString()
-            : failure.getMessage();
+        failure instanceof AcmeNetworkException
+            ? "cannot reach the CA at %s (%s)"
+                .formatted(account.directoryUrl(), Throwables.getRootCause(failure))
+            : requireNonNullElse(failure.getMessage(), Throwables.getRootCause(failure).toString());
     log.warn("ACME request for {} failed: {}", String.join(", ", names), error);
     return failureLimiter.recordFailure(
         names.get(0), now, retryAfter, Duration.between(now, expiry), error);

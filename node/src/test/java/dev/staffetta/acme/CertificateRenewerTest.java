@@ -589,6 +589,10 @@ class CertificateRenewerTest {
       keeper(authority, all, Runnable::run).renewIfNeeded();
       X509Certificate first = certificate(all);
       publish(first.getPublicKey(), List.of(first.getPublicKey()));
+      for (KeyAction tooEarly : List.of(KeyAction.NOW, KeyAction.CANCEL)) {
+        assertThatThrownBy(() -> control(authority, all).replaceKey(Optional.empty(), tooEarly))
+            .hasMessageContaining("no new key is waiting");
+      }
       control(authority, all).replaceKey(Optional.empty(), KeyAction.PREPARE);
       PublicKey prepared = nextKey(all);
       List<String> shown =

@@ -52,7 +52,7 @@ public final class TlsCommand implements Runnable {
   }
 
   static final class KeyOptions {
-    @Option(names = "--now", description = "Use the new key without waiting for DNS.")
+    @Option(names = "--now", description = "Use the key that was prepared without waiting for DNS.")
     private boolean isNow;
 
     @Option(
@@ -164,8 +164,10 @@ public final class TlsCommand implements Runnable {
     }
     out.println(
         given.isCancel
-            ? "Cancelled, unless the new key was already in use."
-            : "Certificates that get a new key: " + pending + ". " + SEE_STATUS);
+            ? "Discarded any new key that was not yet in use. " + SEE_STATUS
+            : pending == 0
+                ? "There is no certificate yet whose key could be replaced."
+                : "Certificates that get a new key: " + pending + ". " + SEE_STATUS);
   }
 
   @Command(
@@ -185,6 +187,8 @@ public final class TlsCommand implements Runnable {
           "CAA records and raised rate limits that name the account do not apply to a new one. Deactivate it for good?");
     }
     client.request(AcmeRoutes.REPLACE_ACME_ACCOUNT_KEY).query("newAccount", isNewAccount).send();
-    spec.commandLine().getOut().println("Requested a new key. " + SEE_STATUS);
+    spec.commandLine()
+        .getOut()
+        .println("Requested a new " + (isNewAccount ? "account. " : "key. ") + SEE_STATUS);
   }
 }
