@@ -85,7 +85,8 @@ final class JmapHttpResponses {
   }
 
   static JmapRequestException tooLarge(long maxBytes) {
-    return JmapRequestException.limit("maxSizeRequest", "at most " + maxBytes + " bytes");
+    return JmapRequestException.limit(
+        "maxSizeRequest", "a request to this URL may have at most " + maxBytes + " bytes");
   }
 
   /** How long a body of up to the given size may take to arrive. */

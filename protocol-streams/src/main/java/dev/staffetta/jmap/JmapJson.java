@@ -38,6 +38,11 @@ public final class JmapJson {
   private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_NUMBER_LENGTH = 40;
 
+  private static final String STRUCTURE_LIMITS =
+      ("whatever its size, JSON may have at most %s values, names and brackets, a nesting depth of"
+              + " %s, names of %s characters and numbers of %s digits")
+          .formatted(MAX_TOKENS, MAX_DEPTH, MAX_NAME_LENGTH, MAX_NUMBER_LENGTH);
+
   static final ObjectMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -112,7 +117,7 @@ public final class JmapJson {
       }
       return json;
     } catch (StreamConstraintsException e) {
-      throw JmapRequestException.limit("maxSizeRequest", e.getOriginalMessage());
+      throw JmapRequestException.limit("maxSizeRequest", STRUCTURE_LIMITS);
     } catch (JsonProcessingException e) {
       throw JmapRequestException.notJson(e.getOriginalMessage());
     } catch (IOException e) {

@@ -276,7 +276,9 @@ public final class ContactCsv {
       linesWithProblems.set(row.line(), !converted.problems().isEmpty());
       if (++count > MAX_ROWS || length > MAX_OUTPUT_LENGTH || problems > 2 * MAX_ROWS) {
         throw new Refusal(
-            Refusal.Code.TOOBIG, "the file is too large; split it before line " + row.line());
+            Refusal.Code.TOOBIG,
+            "the file has more than %s rows, or too much data; split it before line %s"
+                .formatted(MAX_ROWS, row.line()));
       }
     }
     return linesWithProblems;
