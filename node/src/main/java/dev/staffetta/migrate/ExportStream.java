@@ -1,7 +1,9 @@
 package dev.staffetta.migrate;
 
 import com.google.common.collect.Streams;
+import dev.staffetta.groupwareaccess.ReservedReads;
 import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
@@ -42,13 +44,16 @@ import org.apache.pekko.util.ByteString;
 public final class ExportStream {
   private static final int MESSAGES_READ_AHEAD = 8;
 
+  /** The messages that are read ahead, and the buffers behind them. */
+  private static final long STREAM_BYTES = 2L * MESSAGES_READ_AHEAD * Frame.DATA_BYTES;
+
   private final Folders folders;
   private final Mailboxes mailboxes;
   private final ContentStore contents;
   private final Function<MailboxView, CompletionStage<UidlTable>> importedUidls;
   private final Quotas quotas;
   private final AccountDataStore accountData;
-  private final GroupwareExport groupware;
+  private final GroupwareStore groupware;
 
   public ExportStream(
       Folders folders,
@@ -64,29 +69,34 @@ public final class ExportStream {
     this.importedUidls = importedUidls;
     this.quotas = quotas;
     this.accountData = accountData;
-    this.groupware = new GroupwareExport(groupware);
+    this.groupware = groupware;
   }
 
-  /** The frames; refused if the account does not exist. */
-  public CompletionStage<Source<Frame, NotUsed>> of(AccountId account) {
-    return of(account, kind -> true);
+  /** The frames; refused if the account does not exist, or if there is no memory for them. */
+  public CompletionStage<Source<Frame, NotUsed>> of(AccountId account, RequestMemory memory) {
+    return of(account, kind -> true, memory);
   }
 
   /** The frames, with only these kinds of address books, calendars and files. */
   public CompletionStage<Source<Frame, NotUsed>> of(
-      AccountId account, Predicate<CollectionKind> kinds) {
-    return mailFollowedBy(account, dataFiles(account).concat(groupware.of(account, kinds)));
+      AccountId account, Predicate<CollectionKind> kinds, RequestMemory memory) {
+    GroupwareExport collections =
+        new GroupwareExport(ReservedReads.of(GroupwareStore.class, groupware, memory));
+    return mailFollowedBy(
+        account, dataFiles(account).concat(collections.of(account, kinds)), memory);
   }
 
   /** Without the frames of files, on which the readers of release 0.2.0 fail. */
-  public CompletionStage<Source<Frame, NotUsed>> mailOf(AccountId account) {
-    return mailFollowedBy(account, Source.empty());
+  public CompletionStage<Source<Frame, NotUsed>> mailOf(AccountId account, RequestMemory memory) {
+    return mailFollowedBy(account, Source.empty(), memory);
   }
 
   private CompletionStage<Source<Frame, NotUsed>> mailFollowedBy(
-      AccountId account, Source<Frame, NotUsed> files) {
-    return folders
-        .tree(account)
+      AccountId account, Source<Frame, NotUsed> files, RequestMemory memory) {
+    return memory
+        .reserve(STREAM_BYTES)
+        .thenRun(() -> memory.add(STREAM_BYTES))
+        .thenCompose(reserved -> folders.tree(account))
         .thenCombine(
             quotas.quota(account),
             (tree, quota) -> {

@@ -1,6 +1,5 @@
 package dev.staffetta.web;
 
-import dev.staffetta.listen.HttpGate;
 import dev.staffetta.migrate.Frame;
 import dev.staffetta.migrate.archive.ZipExport;
 import dev.staffetta.model.AccountId;
@@ -41,7 +40,6 @@ final class MailExportRoute extends JmapRoute {
 
   private HttpResponse response(WebLogin login, Source<Frame, NotUsed> frames) {
     AccountId account = login.account();
-    HttpGate.keepUntilSent(login.memory());
     running.acquire(account, login.memory());
     return HttpResponse.create()
         .withEntity(

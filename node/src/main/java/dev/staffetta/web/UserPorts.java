@@ -1,7 +1,6 @@
 package dev.staffetta.web;
 
 import dev.staffetta.dav.server.DavServer;
-import dev.staffetta.groupwareaccess.ReservedReads;
 import dev.staffetta.jmap.JmapPorts;
 import dev.staffetta.jmap.UploadHandler;
 import dev.staffetta.migrate.ExportStream;
@@ -97,11 +96,11 @@ record UserPorts(WebContext context, WebLogin login) {
             context.importedUidls(),
             ports.directory(),
             ports.accountData(),
-            bind(
-                GroupwareStore.class,
-                ReservedReads.of(
-                    GroupwareStore.class, context.access().groupwareStore(), login.memory())))
-        .of(login.account(), kind -> kind == CollectionKind.ADDRESS_BOOK || reachesCalendars());
+            bind(GroupwareStore.class, context.access().groupwareStore()))
+        .of(
+            login.account(),
+            kind -> kind == CollectionKind.ADDRESS_BOOK || reachesCalendars(),
+            login.memory());
   }
 
   /** JMAP has contacts, but calendars belong to the scope {@code dav}. */

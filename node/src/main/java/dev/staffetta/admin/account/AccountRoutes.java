@@ -222,7 +222,7 @@ public final class AccountRoutes implements Routes {
                 services
                     .supplier(ExportStream.class)
                     .get()
-                    .of(request.account())
+                    .of(request.account(), request.memory())
                     .thenApply(ZipExport::of)),
         Endpoint.action(
             REMOVE_ACCOUNT,

@@ -208,8 +208,8 @@ public final class MigrationRoutes implements Routes {
 
   private CompletionStage<Source<Frame, NotUsed>> export(AdminRequest request) {
     return request.flag("files")
-        ? exports.get().of(request.account())
-        : exports.get().mailOf(request.account());
+        ? exports.get().of(request.account(), request.memory())
+        : exports.get().mailOf(request.account(), request.memory());
   }
 
   private static Source<ByteString, ?> encoded(Source<Frame, NotUsed> frames) {
