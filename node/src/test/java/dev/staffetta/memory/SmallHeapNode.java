@@ -7,6 +7,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.process.ServerProcess;
+import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.web.WebClient;
 import dev.staffetta.wire.FreePorts;
 import java.io.IOException;
@@ -72,6 +73,7 @@ final class SmallHeapNode implements AutoCloseable {
   }
 
   private final Path directory;
+  private final ZoneServer dns = ZoneServer.start();
   private final ServerProcess server;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -85,6 +87,8 @@ final class SmallHeapNode implements AutoCloseable {
     directory = Files.createTempDirectory("small-heap-node");
     server = new ServerProcess(directory, "-Xmx256m -XX:TieredStopAtLevel=1");
     server.configure("staffetta.listeners.sieve.port = " + sievePort);
+    server.configure("staffetta.relay.dns.servers = [\"" + dns.setting() + "\"]");
+    server.configure("staffetta.incoming.trusted-networks = [\"127.0.0.0/8\", \"::1\"]");
   }
 
   private void startIfDown() throws Exception {
@@ -209,6 +213,7 @@ final class SmallHeapNode implements AutoCloseable {
   @Override
   public void close() throws IOException, InterruptedException {
     server.close();
+    dns.close();
     MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
   }
 }
