@@ -6,6 +6,7 @@ import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.process.DirectoryDigest;
 import dev.staffetta.process.ServerProcess;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.upgrade.UpgradeStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,11 @@ import java.util.function.Predicate;
 /** Checks what operators and the previous release see before and after an upgrade is finalized. */
 record FinalizationProbe(ScenarioContext context, Path previousRelease, Consumer<String> out) {
   private static final Duration LIMIT = ScenarioContext.HEALS_WITHIN;
+
+  /** Whether this version has a higher feature level than the cluster. */
+  boolean isNeeded() throws IOException, InterruptedException {
+    return await(0, any -> true).level() < Feature.highestLevel();
+  }
 
   /** All nodes are upgraded, the last of them after the given time. */
   void expectPendingForAWeekFrom(Instant lastUpgrade) throws IOException, InterruptedException {

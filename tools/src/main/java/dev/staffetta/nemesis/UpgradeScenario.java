@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Goes from the previous release to this one, back, forward again, finalizes, and restarts once
- * more: one node at a time, under the load of a {@link RollingRestartScenario}.
+ * more: one node at a time, under the load of a {@link RollingRestartScenario}. If both have the
+ * same feature level, there is nothing to finalize.
  */
 final class UpgradeScenario implements Scenario {
   private static final int ROAMING = 3;
@@ -29,6 +30,7 @@ final class UpgradeScenario implements Scenario {
   private final ScenarioContext context;
   private final NodeRestarter restarter;
   private final FinalizationProbe finalization;
+  private final boolean raisesLevel;
   private final UndeleteProbe undelete;
   private final LargeMailboxProbe largeMailbox;
   private final Random random;
@@ -37,13 +39,12 @@ final class UpgradeScenario implements Scenario {
   UpgradeScenario(Path directory, int nodes, int accounts, long seed, Consumer<String> out)
       throws IOException, InterruptedException {
     this.previousRelease = PreviousRelease.build(out);
-    // With small write buffers, backups and scrubs would make 0.3.0 damage its own replicas.
-    this.cluster =
-        ProcessCluster.of(previousRelease, directory, List.of(ProcessCluster.DEFAULT_WRITE_BUFFER));
+    this.cluster = ProcessCluster.of(previousRelease, directory, List.of());
     this.context =
         ScenarioContext.set(cluster, nodes, ScenarioContext.Accounts.numbered(accounts), out);
     this.restarter = new NodeRestarter(context, out);
     this.finalization = new FinalizationProbe(context, previousRelease, out);
+    this.raisesLevel = finalization.isNeeded();
     this.undelete = new UndeleteProbe(cluster);
     this.largeMailbox = new LargeMailboxProbe(context);
     this.random = new Random(seed);
@@ -54,7 +55,9 @@ final class UpgradeScenario implements Scenario {
   public List<Violation> run() throws IOException, InterruptedException {
     try (BackupProof backup = new BackupProof(context, previousRelease, out)) {
       runUnderLoad(backup);
-      finalization.expectJoinRefused();
+      if (raisesLevel) {
+        finalization.expectJoinRefused();
+      }
       new StoreAudit(cluster, context.recorder()).run(List.of());
       List<Violation> violations = new ArrayList<>(context.settle());
       out.accept("the previous release restores a backup from before the finalization");
@@ -90,10 +93,12 @@ final class UpgradeScenario implements Scenario {
       backup.takeNow();
       rollBack();
       upgrade(/* checksFeatures= */ false);
-      finalization.finalizeUpgrade();
-      for (int node : cluster.numbers()) {
-        restarter.restart(node, finalization::expectDirectoryRefused);
-        largeMailbox.check(node);
+      if (raisesLevel) {
+        finalization.finalizeUpgrade();
+        for (int node : cluster.numbers()) {
+          restarter.restart(node, finalization::expectDirectoryRefused);
+          largeMailbox.check(node);
+        }
       }
       load.end();
       maintenance.end(out);
@@ -111,7 +116,9 @@ final class UpgradeScenario implements Scenario {
     int last = cluster.numbers().size();
     for (int node = 1; node < last; node++) {
       restarter.restart(node, UpgradeScenario::installThisRelease);
-      finalization.expectFinalizeRefused(node, "node" + last + " runs the previous release");
+      if (raisesLevel) {
+        finalization.expectFinalizeRefused(node, "node" + last + " runs the previous release");
+      }
       largeMailbox.check(checksFeatures ? node : last);
       if (checksFeatures) {
         checkReleasedFeatures(node, node + 1);
@@ -119,13 +126,14 @@ final class UpgradeScenario implements Scenario {
     }
     Instant lastUpgrade = Instant.now();
     restarter.restart(last, UpgradeScenario::installThisRelease);
-    finalization.expectPendingForAWeekFrom(lastUpgrade);
+    if (raisesLevel) {
+      finalization.expectPendingForAWeekFrom(lastUpgrade);
+    }
     largeMailbox.check(last);
   }
 
   private static void installThisRelease(ServerProcess node) throws IOException {
     node.install(ServerProcess.repository());
-    node.configure(ProcessCluster.SMALL_WRITE_BUFFER);
   }
 
   private void rollBack() throws IOException, InterruptedException {
@@ -136,11 +144,10 @@ final class UpgradeScenario implements Scenario {
           node,
           node == cluster.numbers().size() ? "KILL" : "TERM",
           stopped -> {
-            if (node == 1 && cluster.numbers().size() >= 3) {
+            if (raisesLevel && node == 1 && cluster.numbers().size() >= 3) {
               finalization.expectFinalizeRefused(2, "node1 is not up");
             }
             stopped.install(previousRelease);
-            stopped.configure(ProcessCluster.DEFAULT_WRITE_BUFFER);
           });
       largeMailbox.check(node);
     }
