@@ -125,13 +125,6 @@ public final class NemesisCommand implements Callable<Integer> {
   private Mutant mutant;
 
   @Option(
-      names = "--swap",
-      paramLabel = "FILE.java",
-      split = ",",
-      description = "Compile these sources, and run the nodes with them instead of the built ones.")
-  private List<Path> swappedSources = List.of();
-
-  @Option(
       names = "--double-faults",
       arity = "0..1",
       split = ",",
@@ -396,13 +389,6 @@ public final class NemesisCommand implements Callable<Integer> {
   }
 
   private String javaOptions(Path data) throws IOException {
-    if (!swappedSources.isEmpty()) {
-      if (mutant != null) {
-        throw new ParameterException(command.commandLine(), "--swap excludes --mutant");
-      }
-      return MutantBuild.javaOption(
-          swappedSources, ServerProcess.repository(), data.resolve("mutant"));
-    }
     return mutant == null
         ? ""
         : MutantBuild.javaOption(mutant, ServerProcess.repository(), data.resolve("mutant"));

@@ -56,6 +56,35 @@ public enum Mutant {
       "OptionalLong uid = chunks.get(i).uid(id);",
       "OptionalLong uid = OptionalLong.empty();"),
 
+  /** A replica whose log has rotted is refilled from any peer, and then votes. */
+  REFILL_FROM_ANY_PEER(
+      new Change(
+          "mailbox-actors/src/main/java/dev/staffetta/store/replica/ReplicaRebuilder.java",
+          "if (!partition.directory().canVouchWithoutLevelDb(self.node()))",
+          "if (System.nanoTime() == 0)"),
+      new Change(
+          "mailbox-actors/src/main/java/dev/staffetta/store/disk/RaftLogTailRepair.java",
+          "scan.isRotten() && replicas > 2",
+          "System.nanoTime() == 0")),
+
+  /** What a killed process wrote to its Raft log counts as fsynced. */
+  REOPENED_LOG_NOT_FORCED(
+      "mailbox-actors/src/main/java/dev/staffetta/store/disk/RaftLogFiles.java",
+      "segment.rewrite();",
+      ""),
+
+  /** Rolling the log begins an empty segment, and a replica whose appends fail keeps running. */
+  EMPTY_SEGMENT_AFTER_ROLL(
+      new Change(
+          "mailbox-actors/src/main/java/dev/staffetta/store/replica/RatisLogRoller.java",
+          "rollCache.invoke(cache, false);\n      rollFile.invoke(worker, segment);",
+          "rollCache.invoke(cache, true);"
+              + " method(worker, \"rollLogSegment\", segment.getClass()).invoke(worker, segment);"),
+      new Change(
+          "mailbox-actors/src/main/java/dev/staffetta/store/link/AppendEntriesGuard.java",
+          "failure != null && writing",
+          "System.nanoTime() == 0 && writing")),
+
   /**
    * An append that timed out is resent together with newer entries, and the follower accepts it.
    */
