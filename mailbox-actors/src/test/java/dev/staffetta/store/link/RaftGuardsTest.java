@@ -166,15 +166,23 @@ class RaftGuardsTest {
   @Test
   void aVoteIsDurableBeforeItIsSentAndATermBeforeItIsFollowed() throws Exception {
     TermIndex last = last(2);
-    List<String> synced = syncedDuring(() -> rpc(3).requestVote(vote(3, 2, last)));
-    assertThat(synced).as("candidate, then voter").containsSubsequence(current(3), current(2));
-
     AppendEntriesRequestProto heartbeat =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(head(2, 3))
             .setLeaderTerm(last.getTerm() + 1)
             .build();
-    assertThat(syncedDuring(() -> rpc(2).appendEntries(heartbeat))).contains(current(3));
+
+    // One recording, since JFR may lose a path that an earlier one has had.
+    List<String> synced =
+        syncedDuring(
+            () -> {
+              rpc(3).requestVote(vote(3, 2, last));
+              rpc(2).appendEntries(heartbeat);
+            });
+
+    assertThat(synced)
+        .as("candidate, voter, then follower")
+        .containsSubsequence(current(3), current(2), current(3));
   }
 
   @Test
