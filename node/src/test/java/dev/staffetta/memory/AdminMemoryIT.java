@@ -15,9 +15,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -92,7 +94,8 @@ class AdminMemoryIT {
         CONNECTIONS / 2,
         index -> {
           for (Load load = waiting.poll(); load != null; load = waiting.poll()) {
-            assertAnswered(load, begin(node, loads.request(load.operation(), load.body().get())));
+            HttpRequest request = loads.request(load.operation(), load.body().get());
+            assertAnswered(load, begin(node, load, request));
             assertHealthChecksAnswer(node);
           }
           return index;
@@ -105,7 +108,8 @@ class AdminMemoryIT {
   void runsOnAllConnections(Load load, SmallHeapNode node) throws Exception {
     HttpRequest request = loads.request(load.operation(), load.body().get());
 
-    List<HttpResponse<InputStream>> unread = node.runAtOnce(CONNECTIONS, i -> begin(node, request));
+    List<Optional<HttpResponse<InputStream>>> unread =
+        node.runAtOnce(CONNECTIONS, i -> begin(node, load, request));
 
     assertHealthChecksAnswer(node);
     node.runAtOnce(CONNECTIONS, i -> assertAnswered(load, unread.get(i)));
@@ -144,9 +148,23 @@ class AdminMemoryIT {
     assertThat(statuses.stream().flatMap(List::stream)).isSubsetOf(201, 503);
   }
 
-  private static HttpResponse<InputStream> begin(SmallHeapNode node, HttpRequest request)
-      throws IOException, InterruptedException {
-    return node.admin().http().send(request, HttpResponse.BodyHandlers.ofInputStream());
+  /** A streamed body is refused at its first error, and its sender may only see the close. */
+  private static Optional<HttpResponse<InputStream>> begin(
+      SmallHeapNode node, Load load, HttpRequest request) throws IOException, InterruptedException {
+    try {
+      return Optional.of(
+          node.admin().http().send(request, HttpResponse.BodyHandlers.ofInputStream()));
+    } catch (IOException closed) {
+      if (!load.operation().streamsBody() || closed instanceof HttpTimeoutException) {
+        throw closed;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static int assertAnswered(Load load, Optional<HttpResponse<InputStream>> answer)
+      throws IOException {
+    return answer.isPresent() ? assertAnswered(load, answer.get()) : 0;
   }
 
   private static int assertAnswered(Load load, HttpResponse<InputStream> response)
