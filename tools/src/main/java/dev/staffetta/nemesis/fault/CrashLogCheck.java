@@ -27,8 +27,12 @@ public final class CrashLogCheck {
   private static final Pattern ACTOR_FAILURE =
       Pattern.compile(" ERROR \\S*OneForOneStrategy |Supervisor \\w+ saw failure");
 
-  /** An entity stops by design when it cannot write, as on a full disk. */
-  private static final String WRITE_FAILURE = "saw failure: Failed to persist event";
+  /**
+   * An entity stops by design when it cannot write, as on a full disk, or read a damaged replica.
+   * {@link StoreAudit} reports damage that was not injected.
+   */
+  private static final Pattern STORE_FAILURE =
+      Pattern.compile("saw failure: (Failed to persist event|.*\\.DamagedReplicaException: )");
 
   /** Pekko cannot start a singleton if the node is marked down at that moment. */
   private static final String MARKED_DOWN = "Cluster node must not be terminated";
@@ -87,6 +91,6 @@ public final class CrashLogCheck {
 
   private static boolean isCrash(String line) {
     return UNEXPECTED_ERROR.matcher(line).find()
-        || (ACTOR_FAILURE.matcher(line).find() && !line.contains(WRITE_FAILURE));
+        || (ACTOR_FAILURE.matcher(line).find() && !STORE_FAILURE.matcher(line).find());
   }
 }

@@ -55,6 +55,8 @@ class CrashLogCheckTest {
         directory.resolve("node1.out"),
         List.of(
             JOURNAL_FAILURE,
+            SUPERVISOR
+                + "StopSupervisor saw failure: due to: d.s.s.disk.DamagedReplicaException: rot",
             ERROR + "dev.staffetta.node.Node      the disk is full; the node stops",
             "node1 cannot rejoin yet: its address is not available",
             "Caused by: java.io.IOException: the leader has changed"));
