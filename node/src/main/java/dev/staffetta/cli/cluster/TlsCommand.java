@@ -52,7 +52,7 @@ public final class TlsCommand implements Runnable {
   }
 
   static final class KeyOptions {
-    @Option(names = "--now", description = "Use the key that was prepared without waiting for DNS.")
+    @Option(names = "--now", description = "Use the prepared key now, without waiting for DNS.")
     private boolean isNow;
 
     @Option(
