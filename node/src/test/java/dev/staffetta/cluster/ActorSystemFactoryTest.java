@@ -9,7 +9,10 @@ import dev.staffetta.config.SettingsLoader;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Phaser;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -66,6 +69,50 @@ class ActorSystemFactoryTest {
     member.terminate();
 
     assertThat(member.getWhenTerminated()).succeedsWithin(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void workFromOtherThreadsRunsWhileEveryThreadKeepsItselfBusy() throws Exception {
+    ActorSystem<Void> system =
+        ActorSystemFactory.startLocal(SettingsLoader.defaults(), Optional.empty());
+    Executor dispatcher = system.executionContext();
+    int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
+    Phaser allBusy = new Phaser(threads + 1);
+    CompletableFuture<Boolean> fromOutside = new CompletableFuture<>();
+    try {
+      for (int i = 0; i < threads; i++) {
+        dispatcher.execute(
+            () -> {
+              allBusy.arrive();
+              while (allBusy.getPhase() == 0) {
+                Thread.onSpinWait();
+              }
+              resubmitUntil(fromOutside, dispatcher);
+            });
+      }
+      allBusy.arriveAndAwaitAdvance();
+
+      dispatcher.execute(() -> fromOutside.complete(true));
+
+      assertThat(fromOutside).succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      fromOutside.complete(false);
+      system.terminate();
+    }
+  }
+
+  /** Does what an actor with a full mailbox does. Twice, so that a stolen task leaves one. */
+  private static void resubmitUntil(CompletableFuture<?> end, Executor dispatcher) {
+    class Busy implements Runnable {
+      @Override
+      public void run() {
+        if (!end.isDone()) {
+          dispatcher.execute(this);
+        }
+      }
+    }
+    dispatcher.execute(new Busy());
+    dispatcher.execute(new Busy());
   }
 
   private static WeakReference<?> resolveAndTerminate() throws Exception {
