@@ -31,6 +31,9 @@ public final class Unicode {
    * (compare UAX 15, 13).
    */
   public static String normalize(String text, Normalizer.Form form) {
+    if (isAscii(text)) {
+      return text;
+    }
     StringBuilder normalized = new StringBuilder();
     int start = 0;
     int marks = 0;
@@ -47,12 +50,16 @@ public final class Unicode {
   }
 
   private static String convert(String text, UnaryOperator<String> conversion) {
-    if (text.length() <= EXACT_LENGTH || text.chars().allMatch(c -> c < 0x80)) {
+    if (text.length() <= EXACT_LENGTH || isAscii(text)) {
       return conversion.apply(text);
     }
     StringBuilder converted = new StringBuilder(text.length());
     text.codePoints().forEach(c -> converted.append(conversion.apply(Character.toString(c))));
     return converted.toString();
+  }
+
+  private static boolean isAscii(String text) {
+    return text.chars().allMatch(c -> c < 0x80);
   }
 
   private static boolean isMark(int codePoint) {

@@ -1,5 +1,6 @@
 package dev.staffetta.account;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -124,16 +125,15 @@ record AccountState(
   }
 
   private FolderTree tree(SortedMap<String, Folder> included, SortedSet<String> subscribed) {
-    SortedMap<String, FolderTree.Folder> result = new TreeMap<>();
-    included.forEach(
-        (name, folder) ->
-            result.put(
-                name,
+    return new FolderTree(
+        Maps.transformValues(
+            included,
+            folder ->
                 new FolderTree.Folder(
                     folder.mailbox().map(mailbox -> new MailboxId(id, mailbox.number())),
                     folder.use(),
-                    folder.sortOrder())));
-    return new FolderTree(result, subscribed);
+                    folder.sortOrder())),
+        subscribed);
   }
 
   /** The UIDVALIDITY of the mailbox with this number; empty if there is none. */
