@@ -21,6 +21,7 @@ import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.imap.sort.ThreadList;
 import dev.staffetta.memory.MemoryBudget;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.mime.BinaryPolicy;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
@@ -223,6 +224,13 @@ final class ImapConnectionEnvironment implements ImapEnvironment {
   @Override
   public CompletionStage<List<Integer>> search(SearchRequest request) {
     return reportingProgress(searcher.matches(request));
+  }
+
+  @Override
+  public CompletionStage<Runnable> reserve(MemoryUse use, AccountId account, long bytes) {
+    return searchMemory()
+        .hold(use, account, bytes)
+        .thenApplyAsync(release -> release, materializer.executionContext());
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.imap.sort.SortKey;
 import dev.staffetta.imap.sort.ThreadAlgorithm;
 import dev.staffetta.imap.sort.ThreadList;
+import dev.staffetta.memory.MemoryUse;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.ContentStore;
@@ -89,6 +90,12 @@ public interface ImapEnvironment {
   CompletionStage<List<Integer>> search(SearchRequest request);
 
   SearchMemory searchMemory();
+
+  /**
+   * Reserves memory until the returned action runs, and completes after the work that other
+   * connections have queued. The budget so also limits how much of an account's work can queue.
+   */
+  CompletionStage<Runnable> reserve(MemoryUse use, AccountId account, long bytes);
 
   /**
    * Returns the sorted sequence numbers of the matching messages; aborted when the connection ends.

@@ -199,7 +199,7 @@ public final class ImapStepBuilder
     }
     AccountId user = account();
     ask(
-        environment -> environment.searchMemory().hold(use, user, bytes),
+        environment -> environment.reserve(use, user, bytes),
         (step, release) -> {
           step.state(
               step.state()
