@@ -6,6 +6,7 @@ import dev.staffetta.imap.fetch.CachedFetchBatch.ItemColumn;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MessageCursor;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.wire.ReadAhead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,8 +33,11 @@ final class CachedFetchResponder {
   /** As many again are on their way to or from another node's replica. */
   private static final int MAX_CONCURRENT_REMOTE_BATCHES = 6;
 
-  /** Once a batch's responses reach this size, its remaining messages are deferred. */
-  private static final int MAX_WRITTEN_BYTES = 256 * 1024;
+  /**
+   * Once a batch's responses reach this size, its remaining messages are deferred. The batches in
+   * flight share the FETCH's reservation.
+   */
+  private static final int MAX_WRITTEN_BYTES = (int) ReadAhead.MAX_BYTES / 6;
 
   /** Bounds the memory of a batch; more than any client asks for. */
   private static final int MAX_CACHED_ITEMS = 4;

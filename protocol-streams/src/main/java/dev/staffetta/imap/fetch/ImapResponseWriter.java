@@ -36,9 +36,14 @@ final class ImapResponseWriter {
     return taken;
   }
 
-  /** Returns the written bytes without copying. The writer must not be used afterwards. */
+  /**
+   * Returns the written bytes, and copies them only if they would hold on to much spare room. The
+   * writer must not be used afterwards.
+   */
   ByteString toByteString() {
-    return ByteString.fromArrayUnsafe(buffer, 0, size);
+    return size < buffer.length / 4 * 3
+        ? ByteString.fromArray(buffer, 0, size)
+        : ByteString.fromArrayUnsafe(buffer, 0, size);
   }
 
   /** Writes protocol text, one octet per char. */
