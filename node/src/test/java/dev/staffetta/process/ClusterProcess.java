@@ -1,5 +1,6 @@
 package dev.staffetta.process;
 
+import dev.staffetta.cli.CliRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,30 +72,24 @@ public final class ClusterProcess implements AutoCloseable {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
-    while (run("", "status").code() != 0) {
+    while (cli("status").exitCode() != 0) {
       if (process.waitFor(100, TimeUnit.MILLISECONDS)) {
         throw new IOException("the cluster ended at start:\n" + Files.readString(log()));
       }
       if (System.nanoTime() > deadline) {
-        throw new IOException(
-            "not well within " + START_LIMIT + ":\n" + run("", "status").output());
+        throw new IOException("not well within " + START_LIMIT + ":\n" + cli("status"));
       }
     }
   }
 
-  /** Runs an admin command, which must succeed. */
-  public String administer(String input, String... arguments)
-      throws IOException, InterruptedException {
-    Outcome outcome = run(input, arguments);
-    if (outcome.code() != 0) {
-      throw new IOException(String.join(" ", arguments) + " failed: " + outcome.output());
-    }
-    return outcome.output();
+  /** Runs an admin command in the test's process. */
+  public CliRun cli(String... arguments) {
+    return CliRun.of(List.of(arguments), "--data", data);
   }
 
-  private record Outcome(int code, String output) {}
-
-  private Outcome run(String input, String... arguments) throws IOException, InterruptedException {
+  /** Runs an admin command of the package, which must succeed. */
+  public String administer(String input, String... arguments)
+      throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(Arrays.asList(arguments));
     all.add("--data");
     all.add(data.toString());
@@ -102,7 +97,10 @@ public final class ClusterProcess implements AutoCloseable {
     cli.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
     cli.getOutputStream().close();
     String output = new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return new Outcome(cli.waitFor(), output);
+    if (cli.waitFor() != 0) {
+      throw new IOException(String.join(" ", arguments) + " failed: " + output);
+    }
+    return output;
   }
 
   private ProcessBuilder command(String... arguments) {

@@ -63,7 +63,7 @@ class StoredDataIT {
     int nodes = listed.get("nodes").asInt();
     boolean hasVolumes =
         Files.readString(data.resolve("node1/store/identity")).matches("(?s).*format=[23].*");
-    try (ClusterProcess cluster = new ClusterProcess(data, nodes)) {
+    try (ClusterProcess cluster = new ClusterProcess(data, nodes, "-XX:TieredStopAtLevel=1")) {
       cluster.start();
       List<Integer> imap = cluster.ports(IMAP);
       int asked = 0;
@@ -82,7 +82,7 @@ class StoredDataIT {
           assertThat(waiting(cluster)).as("mail that waits").isEqualTo(strings(expected));
         } else {
           // The output may gain words, but must keep the old ones.
-          assertThat(words(cluster.administer("", name.split(" "))))
+          assertThat(words(cluster.cli(name.split(" ")).succeeded()))
               .as("staffetta " + name)
               .containsAll(words(expected.asText()));
         }
@@ -103,9 +103,9 @@ class StoredDataIT {
           .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(
-              () -> assertThat(cluster.administer("", "store", "verify")).contains("verified at"));
-      assertThat(cluster.administer("", "store", "check")).endsWith(": clean\n");
-      JsonNode upgrade = JSON.readTree(cluster.administer("", "upgrade", "status", "--json"));
+              () -> assertThat(cluster.cli("store", "verify").succeeded()).contains("verified at"));
+      assertThat(cluster.cli("store", "check").succeeded()).endsWith(": clean\n");
+      JsonNode upgrade = cluster.cli("upgrade", "status", "--json").json();
       assertThat(upgrade.path("state").asText()).isEqualTo("pending");
       assertThat(upgrade.path("level").asInt()).as("the features of 0.3.0 are open").isEqualTo(5);
     }
@@ -168,9 +168,9 @@ class StoredDataIT {
     }
   }
 
-  static List<String> waiting(ClusterProcess cluster) throws IOException, InterruptedException {
+  static List<String> waiting(ClusterProcess cluster) throws IOException {
     List<String> ids = new ArrayList<>();
-    JSON.readTree(cluster.administer("", "queue", "list", "--json"))
+    JSON.readTree(cluster.cli("queue", "list", "--json").out())
         .findValues("id")
         .forEach(id -> ids.add(id.asText()));
     return ids.stream().sorted().toList();
