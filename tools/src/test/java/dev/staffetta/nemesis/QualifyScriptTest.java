@@ -54,6 +54,24 @@ class QualifyScriptTest {
   }
 
   @Test
+  void anOptionalStepRunsAndCountsOnlyOnceItIsNamed() throws Exception {
+    commitSteps(
+        """
+        first      | 1 | true
+        [optional]
+        mutant-one | 1 | true
+        mutant-two | 1 | false
+        fuzz       | 1 | false
+        """);
+
+    assertThat(run("node/bin/qualify").exitCode()).isZero();
+    Run mutants = run("node/bin/qualify 'mutant-*'");
+
+    assertThat(mutants.output()).contains("| mutant-two | failed |", "2 of 3 steps");
+    assertThat(mutants.exitCode()).isEqualTo(1);
+  }
+
+  @Test
   void aSkippedSmokeTestDoesNotPass() throws Exception {
     commitSteps("pools | 1 | echo 'pools: skipped: this needs root'\n");
 
