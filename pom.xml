@@ -101,13 +101,14 @@
     <!-- A test's JVM lives for a few minutes, beside others on two cores: it must start quickly and stay small.
          With C1 alone the code cache would have 48 MB, which a long test of a cluster fills.
          Netty protects its in-memory key stores with PBKDF2, which is slow without C2's intrinsics. -->
-    <test.jvm.arguments>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.arguments>
-    <!-- Classes tested side by side, each in a JVM of its own: much of a test of a cluster is waiting for elections and links. -->
+    <test.jvm.arguments>-Xmx${test.heap} -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.arguments>
+    <test.heap>1g</test.heap>
+    <!-- Classes tested side by side, each in a JVM of its own. Slow tests wait half of their time, so they get more. -->
     <test.forks>2</test.forks>
     <!-- Each module lists its slow tests. A plain build runs the others, and the profile 'full' these; -Dtest overrides both. -->
     <test.includes/>
     <test.excludes>src/test/slow-tests.txt</test.excludes>
-    <!-- A JUnit tag whose tests are left out. CI sets it to 'release'. No test has the tag 'nothing'. -->
+    <!-- A JUnit tag whose tests are left out. CI sets it to 'release', and qualify to '!release'. No test has the tag 'nothing'. -->
     <test.skipped-tag>nothing</test.skipped-tag>
   </properties>
 

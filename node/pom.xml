@@ -107,12 +107,17 @@
       <!-- The slow tests and the packages. -Dmaven.test.skip activates it for the packages alone. -->
       <id>full</id>
       <activation><property><name>maven.test.skip</name></property></activation>
+      <!-- LayersTest's graph of the classes takes 700 MB. -->
+      <properties><test.heap>2g</test.heap></properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
-              <execution><id>default-test</id><configuration><excludedGroups>cluster,${test.skipped-tag}</excludedGroups></configuration></execution>
+              <execution>
+                <id>default-test</id>
+                <configuration><excludedGroups>cluster,${test.skipped-tag}</excludedGroups><forkCount>4</forkCount></configuration>
+              </execution>
               <!-- Clusters of whole nodes, which must not miss their heartbeats: one class at a time. -->
               <execution>
                 <id>clusters</id><phase>test</phase><goals><goal>test</goal></goals>
