@@ -35,14 +35,12 @@ import org.apache.pekko.stream.Materializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port contracts on a node that leads no partition, so every call is remote. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("release")
 class MailClusterPortsTest
     implements AccountsContract,
         ContentStoreContract,

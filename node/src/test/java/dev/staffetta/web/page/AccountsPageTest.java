@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A domain administrator manages accounts in Chromium. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class AccountsPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

@@ -9,7 +9,6 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.webhook.WebhookReceiver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,7 +16,6 @@ import org.openqa.selenium.WebElement;
 
 /** The admin console as an operator and a domain's administrator use it. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class AdminConsolePageTest {
   @RegisterExtension static final TenantNodeFixture NODE = TenantNodeFixture.unshared();
 

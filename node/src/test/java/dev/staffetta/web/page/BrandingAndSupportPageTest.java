@@ -6,7 +6,6 @@ import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.node.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A domain administrator brands their domain, and views a user's webmail. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class BrandingAndSupportPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(new TenantNodeFixture());

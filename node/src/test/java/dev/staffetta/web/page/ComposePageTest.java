@@ -7,7 +7,6 @@ import dev.staffetta.node.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +15,6 @@ import org.openqa.selenium.Keys;
 
 /** Webmail sends and deletes what the user means, and leaves nothing for the next user. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class ComposePageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +25,6 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class ContactsPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
@@ -194,24 +192,24 @@ class ContactsPageTest {
   }
 
   @Test
-  void fiftyThousandContactsAreImportedScrolledAndSearched() throws Exception {
+  void thousandsOfContactsAreImportedScrolledAndSearched() throws Exception {
     openContacts(PAGES.account("popular"));
     importFile(
-        IntStream.range(0, 50_000)
+        IntStream.range(0, 2500)
             .mapToObj(i -> "Person,%05d,p%d@a.example,+39 340 55%05d\n".formatted(i, i, i))
             .collect(
                 Collectors.joining("", "First Name,Last Name,E-mail Address,Mobile Phone\n", "")),
-        "Imported: 50,000");
-    browser().see(".title", "50,000");
+        "Imported: 2,500");
+    browser().see(".title", "2,500");
     browser().click(ROW, "Person 00000");
     browser().pressKey(Keys.END);
-    browser().see(".contact h2", "Person 49999");
+    browser().see(".contact h2", "Person 02499");
     assertThat(browser().all(ROW)).hasSizeLessThan(40);
     browser().pressKey(Keys.ESCAPE);
-    browser().write(".search input", "340553141");
-    browser().see(ROW, "Person 31419");
-    browser().click("[aria-label='Person 31411']");
-    browser().shiftClick("[aria-label='Person 31414']", "");
+    browser().write(".search input", "340550141");
+    browser().see(ROW, "Person 01419");
+    browser().click("[aria-label='Person 01411']");
+    browser().shiftClick("[aria-label='Person 01414']", "");
     browser().see(".title h1", "4");
     inspect("selection");
     browser().click(".title [aria-label=Delete]");

@@ -14,14 +14,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's deliverability page, as an operator and a domain administrator use it. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class DeliverabilityPageTest {
 
   @RegisterExtension static final TenantNodeFixture NODE = TenantNodeFixture.unshared();

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +21,6 @@ import org.openqa.selenium.WebElement;
 
 /** A domain administrator's jobs in the console, and the same against another tenant. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class DomainConsolePageTest {
   private static final TenantNodeFixture NODE =
       TenantNodeFixture.unshared("staffetta.domains.addresses = [\"127.0.0.1\"]");

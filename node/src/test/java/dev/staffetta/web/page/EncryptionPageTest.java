@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.keyring.EncryptionService;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's page of encryption at rest. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class EncryptionPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE =

@@ -7,14 +7,12 @@ import dev.staffetta.store.jobs.Job;
 import dev.staffetta.store.jobs.JobControl;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's page of background jobs. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class JobsPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

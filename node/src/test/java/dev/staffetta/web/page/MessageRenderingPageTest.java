@@ -7,14 +7,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages from common mail clients render as their senders intended. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class MessageRenderingPageTest {
   private static final String HTML =
       """

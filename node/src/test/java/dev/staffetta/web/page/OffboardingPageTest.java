@@ -9,14 +9,12 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
 import dev.staffetta.web.DavNode;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Somebody leaves, in Chromium: the console's dialogs, and what webmail says about forwards. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class OffboardingPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

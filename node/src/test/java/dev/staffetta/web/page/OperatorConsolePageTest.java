@@ -15,7 +15,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's pages that only operators have. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperatorConsolePageTest {
   private static final Path BACKUPS =

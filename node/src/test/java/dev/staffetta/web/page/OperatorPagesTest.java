@@ -5,7 +5,6 @@ import dev.staffetta.metrics.SimulatedTraffic;
 import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,7 +12,6 @@ import org.openqa.selenium.Keys;
 
 /** Domain search, usage, plans and charts in Chromium. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class OperatorPagesTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

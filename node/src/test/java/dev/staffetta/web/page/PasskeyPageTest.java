@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * authenticator.
  */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class PasskeyPageTest {
   @RegisterExtension
   static final ConsoleFixture PAGES = new ConsoleFixture(new TenantNodeFixture());

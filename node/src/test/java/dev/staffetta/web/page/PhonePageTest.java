@@ -26,7 +26,6 @@ import javax.imageio.ImageIO;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -282,7 +281,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void withoutPushesAHiddenTabNamesTheNewMailWhateverFolderIsOpen() throws Exception {
     String user = phone.logInAsNew("hidden");
     phone.deliver(user, "Subject: From September", "Old.");
@@ -378,7 +376,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void theOfflineCopyTruncatesALargeMessageAndFollowsChanges() throws Exception {
     String user = phone.logInAsNew("flooded");
     phone.deliver(user, "Subject: Older", "Confidential");
@@ -411,7 +408,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void offlineMailIsErasedWhenTurnedOffWhenTheLoginEndsAndForAnotherUser() throws Exception {
     String user = phone.logInAsNew("erased");
     phone.deliver(user, "Subject: Secret", "Confidential");
@@ -453,7 +449,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void neitherSharedMailNorASupportSessionIsStored() throws Exception {
     String team = phone.addAccount("team");
     phone.deliver(team, "Subject: Of the team", "Not yours");
@@ -479,7 +474,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void aPushUpdatesTheOfflineCopyWhichKeepsOnlyTheNewestMessages() throws Exception {
     String user = phone.logInAsNew("busy");
     for (int hundred = 0; hundred < 5; hundred++) {
@@ -512,7 +506,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void withoutOfflineMailALostConnectionIsExplained() throws Exception {
     String user = phone.logInAsNew("stranded");
     phone.deliver(user, "Subject: Unopened", "Too late.");
@@ -529,7 +522,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void twoReleasesBehindOneNameNeverMixAndTheNewOneReachesTheApp() throws Exception {
     phone.logInAsNew("upgraded");
     Random random = new Random(1);
@@ -635,7 +627,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void groupsLabelsAndListsAreSuggestedAsRecipients() throws Exception {
     String user = phone.logInAsNew("organizer");
     String book = phone.jmap(user, "AddressBook/get", "'ids':null").at("/list/0/id").asText();
@@ -674,7 +665,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void aFileOverTheLimitIsRefusedBeforeItIsUploaded(@TempDir Path files) throws Exception {
     phone.logInAsNew("attaching");
     browser.click(".folders .write");
@@ -689,7 +679,6 @@ class PhonePageTest {
   }
 
   @Test
-  @Tag("release")
   void aFormattedSignatureSavesItselfAndAClickBelowItWritesAboveIt() throws Exception {
     String user = phone.logInAsNew("signing");
     phone.goTo("#/settings");

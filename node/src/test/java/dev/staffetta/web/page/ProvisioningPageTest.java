@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A domain's administrator migrates mail and connects an identity provider in the console. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class ProvisioningPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE =

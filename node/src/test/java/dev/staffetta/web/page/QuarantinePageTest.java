@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.admin.mail.QuarantineMail;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A domain administrator reviews the quarantine in Chromium. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class QuarantinePageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

@@ -12,14 +12,12 @@ import dev.staffetta.ports.TwoFactorAuth;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** "Forgot password" in a browser, with its mail relayed to another server. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class RecoveryPageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unshared());

@@ -20,14 +20,12 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator deals with the mail that a failback could not import. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class RescuedPageTest {
   private static final String LATE = "late@example.com";
 

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Changing credentials in webmail, with a user error at each step. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class SettingsPageTest {
   private static final String NEXT = "another-horse-battery";
 

@@ -41,7 +41,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +48,6 @@ import org.slf4j.LoggerFactory;
 
 /** A real OpenID provider and a cluster, with curl and Chromium as clients. */
 @EnabledIf("dev.staffetta.peers.OidcProviderPeer#isInstalled")
-@Tag("release")
 class SingleSignOnTest {
   private static final String DOMAIN = "example.com";
   private static final String FAIL2BAN = "refused: user name or password is wrong";

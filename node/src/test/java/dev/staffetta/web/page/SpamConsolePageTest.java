@@ -8,13 +8,11 @@ import dev.staffetta.config.ListenerService;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class SpamConsolePageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(new TenantNodeFixture());

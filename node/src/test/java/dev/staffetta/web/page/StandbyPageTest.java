@@ -10,14 +10,12 @@ import dev.staffetta.standby.operation.SiteOperations;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's page of standbys, on both sites. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class StandbyPageTest {
   @TempDir Path directory;
 

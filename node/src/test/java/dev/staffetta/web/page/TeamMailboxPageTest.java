@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,7 +18,6 @@ import org.openqa.selenium.WebElement;
 
 /** A team's day in webmail: shared mailboxes, single shared folders, and their end. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class TeamMailboxPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 

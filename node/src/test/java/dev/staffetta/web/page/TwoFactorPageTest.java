@@ -3,14 +3,12 @@ package dev.staffetta.web.page;
 import com.google.common.base.Splitter;
 import dev.staffetta.web.BrowserSession;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two-factor authentication, from enrolment to login with a recovery code. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class TwoFactorPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 

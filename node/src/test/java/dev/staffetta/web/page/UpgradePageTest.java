@@ -3,14 +3,12 @@ package dev.staffetta.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.admin.TenantNodeFixture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The console's card for an upgrade that is not finalized. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class UpgradePageTest {
   @RegisterExtension
   static final ConsoleFixture CONSOLE = new ConsoleFixture(TenantNodeFixture.unfinalized());

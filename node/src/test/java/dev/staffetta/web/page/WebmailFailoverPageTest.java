@@ -1,13 +1,11 @@
 package dev.staffetta.web.page;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Webmail when its node dies, with three nodes and a browser. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class WebmailFailoverPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(3);
 

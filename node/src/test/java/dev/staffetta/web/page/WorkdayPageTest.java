@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +25,6 @@ import org.openqa.selenium.Keys;
 
 /** A working day in webmail, with messages shaped like Gmail's, Outlook's and Apple Mail's. */
 @EnabledIf("dev.staffetta.web.page.Browser#isThere")
-@Tag("release")
 class WorkdayPageTest {
   @RegisterExtension static final BrowserClusterFixture PAGES = new BrowserClusterFixture(1);
 
