@@ -40,7 +40,7 @@ final class NodeCallRules {
     }
 
     assertThat(selecting)
-        .as("classes that use actor selections; see 'Call another node' in CONTRIBUTING.md")
+        .as("classes that use actor selections; see 'Call another node' in extending.md")
         .containsExactlyInAnyOrderElementsOf(MAY_SELECT_ACTORS);
   }
 

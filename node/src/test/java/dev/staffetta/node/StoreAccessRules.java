@@ -46,7 +46,7 @@ final class StoreAccessRules {
   @ArchTest
   static void onlyTheCoreUsesWriteBatches(JavaClasses classes) {
     assertThat(Sets.difference(usersOutsideTheCore(classes), EXCEPTIONS))
-        .as("classes that should declare a table; see 'Add a table' in CONTRIBUTING.md")
+        .as("classes that should declare a table; see 'Add a table' in extending.md")
         .isEmpty();
   }
 
