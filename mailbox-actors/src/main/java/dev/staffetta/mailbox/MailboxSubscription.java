@@ -217,8 +217,8 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
 
   /** Many sessions may ask at once, and each reply can be as large as the mailbox. */
   private Behavior<Object> refresh() {
-    isRefreshDeferred = isSubscribing;
-    return isSubscribing ? this : subscribe();
+    isRefreshDeferred = isSubscribing || isAssemblingReply;
+    return isRefreshDeferred ? this : subscribe();
   }
 
   private Behavior<Object> subscribe() {
@@ -382,9 +382,10 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
   private Behavior<Object> onEvent(MailboxNotification.EventOccurred notification) {
     MailboxEvent.Changed changed = notification.event();
     if (isAssemblingReply) {
-      if (bufferedNotifications.size() < MAX_BUFFERED_NOTIFICATIONS) {
-        bufferedNotifications.add(notification);
+      if (bufferedNotifications.size() == MAX_BUFFERED_NOTIFICATIONS) {
+        return refresh();
       }
+      bufferedNotifications.add(notification);
       return this;
     }
     if (sessionPosition.get().isEmpty()
@@ -429,7 +430,8 @@ final class MailboxSubscription extends AbstractBehavior<Object> {
         sessionPosition.get().isPresent()
             && (resync.uidValidity() != sessionPosition.get().orElseThrow().uidValidity()
                 || resync.modseq() > sessionPosition.get().orElseThrow().modseq());
-    return isBehind && !isAssemblingReply ? refresh() : this;
+    // A reply that is being assembled is older than this notification.
+    return isBehind || isAssemblingReply ? refresh() : this;
   }
 
   private Behavior<Object> end() {

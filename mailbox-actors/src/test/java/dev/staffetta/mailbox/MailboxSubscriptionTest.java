@@ -25,10 +25,12 @@ import dev.staffetta.sharding.SessionActors;
 import dev.staffetta.system.ActorSystemPair;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +93,7 @@ class MailboxSubscriptionTest {
     final Random random;
     Optional<ActorRef<MailboxCommand>> incarnation = Optional.empty();
     int incarnations;
+    final Queue<Runnable> afterReplies = new ArrayDeque<>();
 
     Movable(long seed) {
       random = new Random(seed);
@@ -130,6 +133,7 @@ class MailboxSubscriptionTest {
                                     MissedChanges.initialState(view, command.known()),
                                     1,
                                     incarnation.get())));
+                        Optional.ofNullable(afterReplies.poll()).ifPresent(Runnable::run);
                         return Behaviors.same();
                       })
                   .onMessage(
@@ -146,6 +150,15 @@ class MailboxSubscriptionTest {
       incarnation.ifPresent(old -> old.tell(MailboxCommand.Signal.STOP));
       incarnation = Optional.empty();
       subscribers.clear();
+    }
+
+    /** Ends with a change that is too large for a notification, and returns its modseq. */
+    long changeUntilResync() {
+      long uidNext = view.uidNext();
+      while (view.uidNext() < uidNext + 2000) {
+        change(false);
+      }
+      return view.highestModseq();
     }
 
     /** Makes a change, and sends or drops its notification. */
@@ -289,6 +302,22 @@ class MailboxSubscriptionTest {
     Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.SESSIONS) > rowBytes);
     open.close();
     Awaitility.await().until(() -> MemoryBudget.node().usedBytes(MemoryUse.SESSIONS) < rowBytes);
+  }
+
+  @Test
+  void aLargeChangeDuringALargeReplyIsFetchedAfterIt() throws Exception {
+    Movable movable = new Movable(3);
+    movable.changeUntilResync();
+    CompletableFuture<Long> last = new CompletableFuture<>();
+    movable.afterReplies.add(() -> last.complete(movable.changeUntilResync()));
+    ActorRef<Object> there =
+        SYSTEMS.there().systemActorOf(movable.behavior(), "overtaken", Props.empty());
+    Listener listener = new Listener();
+
+    OpenMailbox open = open(there, listener, Duration.ofHours(1));
+
+    Awaitility.await().until(() -> listener.view().highestModseq() == last.join());
+    open.close();
   }
 
   @Test
