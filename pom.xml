@@ -108,6 +108,8 @@
     <!-- Each module lists its slow tests. A plain build runs the others, and the profile 'full' these; -Dtest overrides both. -->
     <test.includes/>
     <test.excludes>src/test/slow-tests.txt</test.excludes>
+    <!-- The paths that the format check and Error Prone look at. .ci/static-checks narrows it. -->
+    <spotlessFiles>.*</spotlessFiles>
     <!-- A JUnit tag whose tests are left out. CI sets it to 'release', and qualify to '!release'. No test has the tag 'nothing'. -->
     <test.skipped-tag>nothing</test.skipped-tag>
   </properties>
@@ -380,7 +382,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|(?!${spotlessFiles}$).*</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
