@@ -77,7 +77,7 @@
       <!-- This module's slow tests mostly wait for elections. The longest are in the packages store and system, so those go first. -->
       <id>full</id>
       <properties>
-        <test.forks>5</test.forks>
+        <test.forks>4</test.forks>
         <surefire.runOrder>reversealphabetical</surefire.runOrder>
       </properties>
       <build>

@@ -116,7 +116,7 @@
             <executions>
               <execution>
                 <id>default-test</id>
-                <configuration><excludedGroups>cluster,${test.skipped-tag}</excludedGroups><forkCount>4</forkCount></configuration>
+                <configuration><excludedGroups>cluster,${test.skipped-tag}</excludedGroups><forkCount>3</forkCount></configuration>
               </execution>
               <!-- Clusters of whole nodes, which must not miss their heartbeats: one class at a time. -->
               <execution>
