@@ -128,7 +128,16 @@ public enum Feature {
   /** An older node knows neither the combined requests nor a follower's term in a query. */
   BATCHED_REQUESTS(6, "Commands need fewer round trips between nodes"),
   /** Sessions get a mailbox's outline, and ask for the segments that they need. */
-  MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory");
+  MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory"),
+  /** An older node would honour what a former holder of an account has left behind. */
+  HOLDER_EPOCHS(7, "What a login leaves behind ends with it"),
+  INBOUND_OUTCOMES(7, "Inbound"),
+
+  OUTBOUND_OUTCOMES(7, "Outbound"),
+
+  IMPORT_RECORDS(7, "Imports"),
+
+  GROUPWARE_DEFAULTS(7, "Groupware");
 
   private final int level;
   private final String description;

@@ -27,7 +27,7 @@ public record JoinCandidate(
    * The protocol version. It rises with each release that sends or stores something that the
    * previous one cannot read.
    */
-  public static final int PROTOCOL = 7;
+  public static final int PROTOCOL = 8;
 
   /** In place of a number of partitions: the node adopts the cluster's number. */
   static final int ANY_PARTITIONS = 0;
@@ -42,7 +42,7 @@ public record JoinCandidate(
    * The oldest supported protocol version: the previous release's, which allows rolling upgrades.
    * It equals {@link #PROTOCOL} if no earlier release is compatible.
    */
-  public static final int OLDEST_PROTOCOL = 6;
+  public static final int OLDEST_PROTOCOL = 7;
 
   /** Whether each node supports the other's protocol version. */
   boolean isCompatibleWith(JoinCandidate other) {

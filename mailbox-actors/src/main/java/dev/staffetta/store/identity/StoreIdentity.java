@@ -42,7 +42,7 @@ public record StoreIdentity(
     boolean usesVolumes,
     int finalizedLevel) {
   /** The feature level of this release, which refuses a directory of a higher one. */
-  public static final int SUPPORTED_LEVEL = 6;
+  public static final int SUPPORTED_LEVEL = 7;
 
   private static final String LEVEL_PROPERTY = "feature-level";
   private static final String FILE_NAME = "identity";
