@@ -6,14 +6,17 @@ import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.store.PartitionOutages;
 import dev.staffetta.store.Store;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -24,7 +27,7 @@ import java.util.function.Predicate;
 final class AccessResolver {
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
-  /** Longer than a failover, during which shared folders must not disappear from lists. */
+  /** Longer than a failover, which listings wait for. */
   private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
 
   /** The cache's capacity. A result weighs one, plus one for each of its folders. */
@@ -66,7 +69,8 @@ final class AccessResolver {
   }
 
   /** See {@link dev.staffetta.ports.Sharing#sharedWith}. */
-  CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
+  CompletionStage<Shares> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
+    Set<AccountId> unavailable = ConcurrentHashMap.newKeySet();
     return records
         .cached(user)
         .thenCompose(
@@ -76,8 +80,14 @@ final class AccessResolver {
                     owner ->
                         isRequired.test(owner)
                             ? refuseInOutage(owner, user)
-                            : unlessInOutage(owner, user)))
-        .thenApply(all -> sorted(all, Access::owner));
+                            : unlessInOutage(owner, user, unavailable)))
+        .thenApply(
+            all -> {
+              List<Access> available = sorted(all, Access::owner);
+              // A read may have succeeded just as its fallback ran.
+              available.forEach(access -> unavailable.remove(access.owner()));
+              return new Shares(available, Set.copyOf(unavailable), !all.isEmpty());
+            });
   }
 
   CompletionStage<List<AccountId>> possibleOwners(AccountId user) {
@@ -103,14 +113,18 @@ final class AccessResolver {
   }
 
   /** An owner whose partition has lost its quorum must not keep the user from their own folders. */
-  private CompletionStage<Optional<Access>> unlessInOutage(AccountId owner, AccountId user) {
+  private CompletionStage<Optional<Access>> unlessInOutage(
+      AccountId owner, AccountId user, Set<AccountId> unavailable) {
     return store
         .outages()
         .read(
             store.partitionOf(owner.key()),
             MIN_OUTAGE,
             () -> inForce(owner, user),
-            () -> CompletableFuture.completedStage(Optional.empty()));
+            () -> {
+              unavailable.add(owner);
+              return CompletableFuture.completedStage(Optional.empty());
+            });
   }
 
   private CompletionStage<Optional<Access>> refuseInOutage(AccountId owner, AccountId user) {

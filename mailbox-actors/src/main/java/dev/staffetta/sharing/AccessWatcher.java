@@ -110,7 +110,7 @@ final class AccessWatcher {
       } else if (begin()) {
         resolver
             .sharedWith(user, owner -> false)
-            .thenApply(all -> Optional.of(all.stream().map(Seen::new).toList()))
+            .thenApply(all -> Optional.of(all.available().stream().map(Seen::new).toList()))
             .exceptionally(unknown -> Optional.empty())
             .thenAccept(
                 now -> {

@@ -16,6 +16,7 @@ import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.groupware.CollectionId;
@@ -107,7 +108,12 @@ public final class StoredSharing implements Sharing, CollectionSharing {
 
   @Override
   public CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired) {
-    return accessTo(user, isRequired, StoredSharing::isMailbox);
+    return accessTo(user, isRequired, StoredSharing::isMailbox).thenApply(Shares::available);
+  }
+
+  @Override
+  public CompletionStage<Shares> shares(AccountId user) {
+    return accessTo(user, owner -> false, StoredSharing::isMailbox);
   }
 
   @Override
@@ -118,7 +124,7 @@ public final class StoredSharing implements Sharing, CollectionSharing {
   }
 
   @Override
-  public CompletionStage<List<Access>> collectionsSharedWith(AccountId user) {
+  public CompletionStage<Shares> collectionsSharedWith(AccountId user) {
     return accessTo(user, owner -> false, CollectionId::isCollectionNumber);
   }
 
@@ -311,16 +317,17 @@ public final class StoredSharing implements Sharing, CollectionSharing {
     return records.cached(account).thenApply(SharingRecord::hasSenders);
   }
 
-  private CompletionStage<List<Access>> accessTo(
+  private CompletionStage<Shares> accessTo(
       AccountId user, Predicate<AccountId> isRequired, LongPredicate isKept) {
     return resolver
         .sharedWith(user, isRequired)
         .thenApply(
             all ->
-                all.stream()
-                    .map(access -> access.retainFolders(isKept))
-                    .filter(access -> !access.isEmpty())
-                    .toList());
+                all.withAvailable(
+                    all.available().stream()
+                        .map(access -> access.retainFolders(isKept))
+                        .filter(access -> !access.isEmpty())
+                        .toList()));
   }
 
   private static boolean isMailbox(long number) {

@@ -96,18 +96,18 @@ public record WebContext(
         importedUidls);
   }
 
-  /**
-   * The JMAP session resource. While grants cannot be read, it lists only the user's own account.
-   */
+  /** The JMAP session resource. Shares that cannot be read appear as they were last listed. */
   CompletionStage<JmapSessionResource> session(AccountId account) {
-    return sharedWith(account)
-        .thenCombine(contactOwners(account), (shared, owners) -> session(account, shared, owners));
+    JmapSessionResource own = session(account, List.of(), List.of(account));
+    return readSession(account, /* isListed= */ true)
+        .exceptionallyCompose(failure -> own.withLastListed(ports.accountData(), account))
+        .exceptionally(failure -> own);
   }
 
   CompletionStage<JmapSessionResource> session(WebLogin login) {
-    return sharedWith(login)
-        .thenCombine(
-            contactOwners(login), (shared, owners) -> session(login.account(), shared, owners));
+    return login.isSupport()
+        ? CompletableFuture.completedStage(session(login.account(), List.of(), List.of()))
+        : session(login.account());
   }
 
   private JmapSessionResource session(
@@ -116,30 +116,37 @@ public record WebContext(
         account, shared, contactOwners, settings.jmap(), pushKey.get().map(VapidKey::publicKey));
   }
 
-  private CompletableFuture<List<AccountId>> contactOwners(WebLogin login) {
-    return login.isSupport()
-        ? CompletableFuture.completedFuture(List.of())
-        : contactOwners(login.account());
-  }
-
-  private CompletableFuture<List<AccountId>> contactOwners(AccountId user) {
-    return ContactAccount.owners(ports.groupware(), user)
-        .exceptionally(failure -> List.of(user))
-        .toCompletableFuture();
-  }
-
-  private CompletableFuture<List<dev.staffetta.model.Access>> sharedWith(WebLogin login) {
-    return login.isSupport()
-        ? CompletableFuture.completedFuture(List.of())
-        : sharedWith(login.account());
-  }
-
-  private CompletableFuture<List<dev.staffetta.model.Access>> sharedWith(AccountId account) {
+  /** Unless the client gets to see the session, the last listing is read only during an outage. */
+  private CompletionStage<JmapSessionResource> readSession(AccountId account, boolean isListed) {
+    CompletionStage<List<AccountId>> contactOwners =
+        ContactAccount.owners(ports.groupware(), account);
     return ports
         .sharing()
-        .sharedWith(account)
-        .exceptionally(failure -> List.of())
-        .toCompletableFuture();
+        .shares(account)
+        .thenCompose(
+            shares ->
+                contactOwners
+                    .thenApply(owners -> session(account, shares.available(), owners))
+                    .thenCompose(
+                        session ->
+                            isListed || !shares.unavailable().isEmpty()
+                                ? session.withUnavailable(ports.accountData(), account, shares)
+                                : CompletableFuture.completedStage(session)));
+  }
+
+  /**
+   * An unavailable owner must not hold up a response. A wrong state only makes the client fetch the
+   * session.
+   */
+  private CompletionStage<String> sessionState(WebLogin login) {
+    return (login.isSupport()
+            ? session(login)
+            : readSession(login.account(), /* isListed= */ false))
+        .thenApply(JmapSessionResource::state)
+        .toCompletableFuture()
+        .orTimeout(1, TimeUnit.SECONDS)
+        .exceptionally(
+            failure -> session(login.account(), List.of(), List.of(login.account())).state());
   }
 
   /**
@@ -163,19 +170,7 @@ public record WebContext(
             });
     return processed
         .whenComplete((response, failure) -> stopListening.run())
-        .thenCompose(
-            response ->
-
-                // An unavailable owner must not hold up the response. A wrong state only makes the
-                // client fetch the session.
-                sharedWith(login)
-                    .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS)
-                    .thenCombine(
-                        contactOwners(login)
-                            .completeOnTimeout(List.of(login.account()), 1, TimeUnit.SECONDS),
-                        (shared, owners) ->
-                            response.withSessionState(
-                                session(login.account(), shared, owners).state())));
+        .thenCompose(response -> sessionState(login).thenApply(response::withSessionState));
   }
 
   /**

@@ -149,6 +149,7 @@ class PartitionOutageTest {
         node.mail()
             .sharing()
             .share(new AccountId(lostTeam), new AccountId(user), new TeamGrant(true, true)));
+    assertShareIsListed(others.get(0));
     await(
         node.mail()
             .identities()
@@ -274,6 +275,7 @@ class PartitionOutageTest {
     for (int number : List.of(others.get(0), holders.get(0))) {
       TestNode node = cluster.node(number);
       assertThat(await(node.store().outages().hasLeader(lost))).isFalse();
+      assertShareIsListed(number);
       deliver(node, user);
       deliver(node, "info@" + hosted);
       logIn(node, user);
@@ -475,6 +477,31 @@ class PartitionOutageTest {
     return sink.acknowledged().stream()
         .filter(mail -> mail.recipients().contains(address))
         .toList();
+  }
+
+  private void assertShareIsListed(int number) throws Exception {
+    TestNode node = cluster.node(number);
+    try (ImapClient imap = new ImapClient(node.port(ListenerService.IMAP), TIMEOUT)) {
+      imap.login(user, PASSWORD);
+      assertThat(imap.ok("LIST \"\" *").toString()).contains(lostTeam + "/INBOX");
+    }
+    WebClient web =
+        WebClient.of(node.port(ListenerService.WEB), directory.resolve("data"), "node" + number)
+            .as(user, PASSWORD);
+    assertThat(
+            WebClient.json(web.send(web.request("/jmap/session")))
+                .path("accounts")
+                .findValuesAsText("name"))
+        .contains(lostTeam);
+    for (String home : List.of("calendars", "addressbooks")) {
+      assertThat(
+              web.send(
+                      web.request("/dav/" + home + "/" + user + "/")
+                          .header("Depth", "1")
+                          .method("PROPFIND", HttpRequest.BodyPublishers.noBody()))
+                  .body())
+          .contains("(" + lostTeam + ")");
+    }
   }
 
   private static void logIn(TestNode node, String address) throws IOException {

@@ -4,6 +4,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.ports.groupware.AccountChanges;
 import dev.staffetta.ports.groupware.CollectionChanges;
 import dev.staffetta.ports.groupware.CollectionGrant;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,17 +68,19 @@ public final class GuardedGroupware implements Groupware {
         .others(user, kind)
         .thenCompose(
             others ->
-                readerProperties(user, !others.isEmpty())
+                readerProperties(user, !others.available().isEmpty())
                     .thenCompose(
                         properties ->
                             Stages.mapInBatches(
-                                Stream.concat(Stream.of(Access.own(user)), others.stream())
+                                Stream.concat(
+                                        Stream.of(Access.own(user)), others.available().stream())
                                     .toList(),
                                 access ->
                                     views
                                         .view(access)
-                                        .thenApply(view -> view.home(properties).ofKind(kind)))))
-        .thenApply(byOwner -> byOwner.stream().flatMap(List::stream).toList());
+                                        .thenApply(view -> view.home(properties).ofKind(kind))))
+                    .thenApply(byOwner -> byOwner.stream().flatMap(List::stream).toList())
+                    .thenCompose(found -> withUnavailable(user, kind, found, others)));
   }
 
   @Override
@@ -121,7 +126,7 @@ public final class GuardedGroupware implements Groupware {
   public CompletionStage<List<AccountId>> owners(AccountId user, CollectionKind kind) {
     return views
         .others(user, kind)
-        .thenCompose(all -> Stages.filter(all, access -> hasVisible(access, kind)))
+        .thenCompose(all -> Stages.filter(all.available(), access -> hasVisible(access, kind)))
         .thenApply(all -> all.stream().map(Access::owner).toList());
   }
 
@@ -299,6 +304,27 @@ public final class GuardedGroupware implements Groupware {
                 user.equals(owner) && kinds.equals(EnumSet.allOf(CollectionKind.class))
                     ? unrestricted.get()
                     : views.view(user, owner).thenCompose(restricted));
+  }
+
+  private CompletionStage<List<VisibleCollection>> withUnavailable(
+      AccountId user, CollectionKind kind, List<VisibleCollection> found, Shares shares) {
+    Map<String, List<ListedCollection>> shared =
+        found.stream()
+            .filter(each -> !each.isOwn() && !each.isDirectory())
+            .collect(
+                Collectors.groupingBy(
+                    each -> each.owner().key(),
+                    Collectors.mapping(ListedCollection::of, Collectors.toList())));
+    return ListedCollection.listingOf(kind)
+        .update(ports.accountData(), user, shares, shared)
+        .thenApply(
+            kept -> {
+              List<VisibleCollection> all = new ArrayList<>(found);
+              kept.forEach(
+                  (owner, items) ->
+                      items.forEach(item -> all.add(item.show(AccountId.ofKey(owner), kind))));
+              return all;
+            });
   }
 
   /** The grant is in the owner's partition too, so the timeout covers its lookup. */

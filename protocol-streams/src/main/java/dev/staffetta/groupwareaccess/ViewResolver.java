@@ -6,6 +6,7 @@ import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.DirectoryAccount;
 import java.util.EnumSet;
@@ -45,24 +46,33 @@ record ViewResolver(GuardPorts ports) {
   }
 
   /** The user's access to the other accounts that may have visible collections of a kind. */
-  CompletionStage<List<Access>> others(AccountId user, CollectionKind kind) {
+  CompletionStage<Shares> others(AccountId user, CollectionKind kind) {
     if (!AccountView.isShareable(kind)) {
-      return CompletableFuture.completedStage(List.of());
+      return CompletableFuture.completedStage(Shares.NONE);
     }
     return ports
         .grants()
         .collectionsSharedWith(user)
-        .thenCombine(
-            directoryAccess(user),
-            (shared, directory) ->
-                Stream.concat(
-                        shared.stream(),
-                        directory.filter(any -> kind == CollectionKind.ADDRESS_BOOK).stream())
-                    .toList())
         .thenCompose(
-            all ->
-                Stages.filter(
-                    all, access -> kinds(access).thenApply(kinds -> kinds.contains(kind))));
+            shared ->
+                directoryAccess(user)
+                    .thenApply(
+                        directory ->
+                            Stream.concat(
+                                    shared.available().stream(),
+                                    directory
+                                        .filter(any -> kind == CollectionKind.ADDRESS_BOOK)
+                                        .stream())
+                                .toList())
+                    .thenCompose(
+                        all ->
+                            Stages.filter(
+                                all,
+                                access -> kinds(access).thenApply(kinds -> kinds.contains(kind))))
+                    .thenCombine(
+                        enabledKinds(user),
+                        (all, enabled) ->
+                            enabled.contains(kind) ? shared.withAvailable(all) : Shares.NONE));
   }
 
   private CompletionStage<Set<CollectionKind>> kinds(Access access) {

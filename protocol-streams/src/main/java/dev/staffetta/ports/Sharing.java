@@ -59,6 +59,9 @@ public interface Sharing {
    */
   CompletionStage<List<Access>> sharedWith(AccountId user, Predicate<AccountId> isRequired);
 
+  /** As {@link #sharedWith(AccountId)}, with the owners that it leaves out. */
+  CompletionStage<Shares> shares(AccountId user);
+
   /**
    * What an account has granted to accounts that still exist, in force or not, ordered by the
    * grantee's address. An account without grants pays no quorum round trip. It includes the grants

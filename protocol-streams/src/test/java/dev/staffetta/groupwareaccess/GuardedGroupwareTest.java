@@ -46,6 +46,8 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -204,6 +206,23 @@ class GuardedGroupwareTest {
         .containsEntry(COLOR, "blue");
     assertThat(await(groupware.collections(alice, CALENDAR)).get(0).info().properties())
         .containsEntry(COLOR, "red");
+  }
+
+  @Test
+  void collectionsStayListedWhileTheirOwnerHasNoQuorum() {
+    share(DEFAULT_CALENDAR, Permission.WRITE);
+    share(DEFAULT_ADDRESS_BOOK, Permission.READ);
+    Function<CollectionKind, List<String>> listing =
+        kind ->
+            await(groupware.collections(bob, kind)).stream()
+                .map(each -> each.info().name() + each.info().displayName() + each.permission())
+                .sorted()
+                .toList();
+    List<List<String>> before = Stream.of(CALENDAR, ADDRESS_BOOK).map(listing).toList();
+
+    mail.sharing().loseQuorumOf(alice);
+
+    assertThat(Stream.of(CALENDAR, ADDRESS_BOOK).map(listing)).isEqualTo(before);
   }
 
   @Test

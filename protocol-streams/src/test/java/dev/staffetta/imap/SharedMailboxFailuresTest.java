@@ -70,6 +70,46 @@ class SharedMailboxFailuresTest {
         .contains("NO [UNAVAILABLE]");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"LIST \"\" *", "LSUB \"\" *", "LIST \"\" * RETURN (STATUS (MESSAGES))"})
+  void foldersStayListedWhileTheirOwnerHasNoQuorum(String command) {
+    Client client = selecting(0, mail.mailboxes());
+    client.ok("SUBSCRIBE " + SHARED);
+    List<String> before = names(client.ok(command));
+    mail.sharing().loseQuorumOf(fixture.alice);
+    Client later = fixture.client();
+    later.ok("LOGIN bob secret");
+
+    assertThat(names(later.ok(command))).isEqualTo(before).anyMatch(line -> line.contains(SHARED));
+    assertThat(later.command("SELECT " + SHARED)).last().asString().contains("NO [UNAVAILABLE]");
+  }
+
+  @Test
+  void anOutageDoesNotListARevokedFolderAgain() {
+    mail.sharing()
+        .grant(
+            mail.folders()
+                .create(fixture.alice, "Other", Optional.empty())
+                .toCompletableFuture()
+                .join(),
+            bob,
+            "lr");
+    Client client = selecting(0, mail.mailboxes());
+    client.ok("SELECT INBOX");
+    client.ok("LIST \"\" *");
+    mail.sharing().grant(fixture.inbox(), bob, "");
+    client.ok("LIST \"\" *");
+    mail.sharing().loseQuorumOf(fixture.alice);
+
+    assertThat(client.ok("LIST \"\" *"))
+        .anyMatch(line -> line.contains("example.com/Other"))
+        .noneMatch(line -> line.contains(SHARED));
+  }
+
+  private static List<String> names(List<String> lines) {
+    return lines.stream().filter(line -> line.startsWith("* L")).toList();
+  }
+
   @Test
   void anOwnerWithoutAQuorumDoesNotStopTheFoldersOfOthers() {
     AccountId carol = mail.addAccount("carol@example.com", "secret");

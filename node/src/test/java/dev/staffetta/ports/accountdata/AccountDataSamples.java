@@ -56,6 +56,7 @@ record AccountDataSamples(TestNode node, Path dataDirectory, AccountId account) 
           put(codec, "{\"shared_directory\":{\"{DAV:}displayname\":\"Staff\"}}");
       case "calendar-links" ->
           put(codec, CollectionId.DEFAULT_CALENDAR + " " + "0".repeat(40) + " false");
+      case "last-listings" -> put(codec.row("folders"), "{}");
       case "dav-imports" -> put(codec.row("0"), "one hash");
       case "mail-imports" -> put(codec.row("0"), MARKER.repeat(Long.BYTES));
       case "oidc" -> put(codec, "{\"subject\":\"" + MARKER + "\"}");

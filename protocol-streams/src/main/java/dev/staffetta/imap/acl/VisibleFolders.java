@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /**
  * A snapshot of the folders that a user can name: their own, and other accounts' in the {@link
@@ -34,6 +35,9 @@ public final class VisibleFolders {
   private final Map<String, AccountFolders> othersByRoot = new HashMap<>();
   private final SharedSubscriptions subscriptions;
 
+  /** What was last listed of the owners who are unavailable, by key. Only {@link #tree} has it. */
+  private final Map<String, List<Listed>> unavailable;
+
   /**
    * The tree of own and shared folders. Built on first use, since a command that names one mailbox
    * does not need it.
@@ -44,7 +48,9 @@ public final class VisibleFolders {
       AccountId user,
       FolderTree ownFolders,
       List<AccountFolders> others,
-      SharedSubscriptions subscriptions) {
+      SharedSubscriptions subscriptions,
+      Map<String, List<Listed>> unavailable) {
+    this.unavailable = unavailable;
     this.ownFolders = new AccountFolders(Access.own(user), ownFolders);
     this.subscriptions = subscriptions;
     others.forEach(
@@ -61,6 +67,9 @@ public final class VisibleFolders {
       return account.access().owner();
     }
   }
+
+  /** A shared mailbox as LIST shows it. The components are stored. */
+  record Listed(String name, long number, boolean subscribed) {}
 
   /** Resolves a name to its account; empty if that account shares nothing with the user. */
   public Optional<Location> locate(String name) {
@@ -92,6 +101,11 @@ public final class VisibleFolders {
         .filter(folder -> !folder.rights().isEmpty());
   }
 
+  /** Whether a mailbox is listed although its owner is unavailable, so that it cannot be found. */
+  public boolean isUnavailable(MailboxId mailbox) {
+    return unavailable.containsKey(mailbox.account().key());
+  }
+
   /** Looks up a mailbox that the user may read. */
   public Optional<MailboxId> readable(String name) {
     return find(name).filter(FolderAccess::isReadable).map(FolderAccess::id);
@@ -105,7 +119,9 @@ public final class VisibleFolders {
    */
   public FolderTree tree() {
     if (mergedTree.isEmpty()) {
-      mergedTree = Optional.of(othersByRoot.isEmpty() ? ownFolders.tree() : merge());
+      mergedTree =
+          Optional.of(
+              othersByRoot.isEmpty() && unavailable.isEmpty() ? ownFolders.tree() : merge());
     }
     return mergedTree.get();
   }
@@ -145,7 +161,38 @@ public final class VisibleFolders {
     }
     return isSame && others.size() == othersByRoot.size()
         ? this
-        : new VisibleFolders(user(), ownFolders.tree(), others, subscriptions);
+        : new VisibleFolders(user(), ownFolders.tree(), others, subscriptions, unavailable);
+  }
+
+  VisibleFolders withUnavailable(Map<String, List<Listed>> byOwner) {
+    return new VisibleFolders(
+        user(), ownFolders.tree(), List.copyOf(othersByRoot.values()), subscriptions, byOwner);
+  }
+
+  /** The mailboxes of the available owners that LIST shows, by the owner's key. */
+  Map<String, List<Listed>> sharedByOwner() {
+    Map<String, List<Listed>> byOwner = new HashMap<>();
+    othersByRoot.forEach(
+        (root, other) -> {
+          List<Listed> listed = new ArrayList<>();
+          other
+              .tree()
+              .folders()
+              .forEach(
+                  (name, folder) ->
+                      folder
+                          .mailbox()
+                          .filter(id -> other.access().rightsOn(id).has(Rights.LOOKUP))
+                          .ifPresent(
+                              id ->
+                                  listed.add(
+                                      new Listed(
+                                          root + FolderTree.DELIMITER + name,
+                                          id.number(),
+                                          subscriptions.isSubscribed(other.access(), id)))));
+          byOwner.put(other.access().owner().key(), listed);
+        });
+    return byOwner;
   }
 
   private boolean hasChildrenForOwner(SharedName name) {
@@ -158,24 +205,24 @@ public final class VisibleFolders {
   private FolderTree merge() {
     SortedMap<String, Folder> folders = new TreeMap<>(ownFolders.tree().folders());
     SortedSet<String> subscribed = new TreeSet<>(ownFolders.tree().subscriptions());
-    othersByRoot.forEach(
-        (root, other) ->
-            other
-                .tree()
-                .folders()
-                .forEach(
-                    (name, folder) ->
-                        folder
-                            .mailbox()
-                            .filter(id -> other.access().rightsOn(id).has(Rights.LOOKUP))
-                            .ifPresent(
-                                id -> {
-                                  String listedName = root + FolderTree.DELIMITER + name;
-                                  if (add(folders, listedName, id)
-                                      && subscriptions.isSubscribed(other.access(), id)) {
-                                    subscribed.add(listedName);
-                                  }
-                                })));
+    BiConsumer<AccountId, Listed> list =
+        (owner, listed) -> {
+          if (add(folders, listed.name(), new MailboxId(owner, listed.number()))
+              && listed.subscribed()) {
+            subscribed.add(listed.name());
+          }
+        };
+    Map<String, List<Listed>> shared = sharedByOwner();
+    for (AccountFolders other : othersByRoot.values()) {
+      AccountId owner = other.access().owner();
+      shared.get(owner.key()).forEach(listed -> list.accept(owner, listed));
+    }
+    // An unavailable owner's last address may be another owner's by now.
+    unavailable.forEach(
+        (key, last) ->
+            last.stream()
+                .filter(listed -> locate(listed.name()).isEmpty())
+                .forEach(listed -> list.accept(AccountId.ofKey(key), listed)));
     return new FolderTree(folders, subscribed);
   }
 

@@ -7,10 +7,13 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Folders;
+import dev.staffetta.ports.LastListing;
 import dev.staffetta.ports.SharedSubscriptions;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +30,9 @@ import java.util.stream.Stream;
  */
 public final class VisibleFoldersReader {
   private static final FolderTree NO_FOLDERS = new FolderTree(new TreeMap<>(), new TreeSet<>());
+
+  private static final LastListing<VisibleFolders.Listed> LAST_LISTING =
+      new LastListing<>("folders", VisibleFolders.Listed.class, AccountId::key);
 
   /** Reads an account's whole tree, or some of its branches. */
   private interface TreeReader {
@@ -110,9 +116,10 @@ public final class VisibleFoldersReader {
   public CompletionStage<VisibleFolders> all(AccountId user) {
     CompletionStage<FolderTree> ownFolders = ownTree(user, folders::tree);
     return sharing
-        .sharedWith(user)
+        .shares(user)
         .thenCompose(
-            all -> all.isEmpty() ? ownOnly(user, ownFolders) : withOthers(user, ownFolders, all));
+            all ->
+                !all.hasOwners() ? ownOnly(user, ownFolders) : withOthers(user, ownFolders, all));
   }
 
   /** The same folders with the rights that the user has now, for a caller that has waited. */
@@ -157,7 +164,7 @@ public final class VisibleFoldersReader {
 
   private static VisibleFolders withoutSubscriptions(
       AccountId user, FolderTree ownFolders, List<AccountFolders> others) {
-    return new VisibleFolders(user, ownFolders, others, SharedSubscriptions.DEFAULT);
+    return new VisibleFolders(user, ownFolders, others, SharedSubscriptions.DEFAULT, Map.of());
   }
 
   private CompletionStage<FolderTree> ownTree(AccountId user, TreeReader reader) {
@@ -193,15 +200,21 @@ public final class VisibleFoldersReader {
   }
 
   private CompletionStage<VisibleFolders> withOthers(
-      AccountId user, CompletionStage<FolderTree> ownFolders, List<Access> all) {
+      AccountId user, CompletionStage<FolderTree> ownFolders, Shares all) {
     CompletionStage<SharedSubscriptions> subscriptions =
         SharedSubscriptions.read(accountData, user);
-    return trees(all.stream(), folders::tree)
+    return trees(all.available().stream(), folders::tree)
         .thenCompose(
             others ->
                 ownFolders.thenCombine(
                     subscriptions,
-                    (tree, subscribed) -> new VisibleFolders(user, tree, others, subscribed)));
+                    (tree, subscribed) ->
+                        new VisibleFolders(user, tree, others, subscribed, Map.of())))
+        .thenCompose(
+            visible ->
+                LAST_LISTING
+                    .update(accountData, user, all, visible.sharedByOwner())
+                    .thenApply(visible::withUnavailable));
   }
 
   private CompletionStage<List<AccountFolders>> trees(Stream<Access> accounts, TreeReader reader) {

@@ -3,11 +3,11 @@ package dev.staffetta.imap.notify;
 import dev.staffetta.imap.ImapPorts;
 import dev.staffetta.imap.acl.VisibleFolders;
 import dev.staffetta.imap.acl.VisibleFoldersReader;
-import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.MailboxStatus;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.Shares;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -50,10 +50,10 @@ final class FolderScan {
   /** The result of a scan, from which the next scan starts. */
   record Result(
       FolderSnapshot snapshot,
-      List<Access> grants,
+      Shares grants,
       Map<AccountId, Long> treeVersions,
       Map<MailboxId, Long> versions) {
-    static final Result NONE = new Result(FolderSnapshot.NONE, List.of(), Map.of(), Map.of());
+    static final Result NONE = new Result(FolderSnapshot.NONE, Shares.NONE, Map.of(), Map.of());
   }
 
   private final Target target;
@@ -62,7 +62,7 @@ final class FolderScan {
   private final Map<AccountId, Long> treeVersions;
   private final Map<MailboxId, Long> mailboxVersions;
   private final Map<MailboxId, MailboxStatus> statuses;
-  private List<Access> grants = List.of();
+  private Shares grants = Shares.NONE;
   private WatchedFolders folders;
 
   FolderScan(Target target, Result previous) {
@@ -104,13 +104,13 @@ final class FolderScan {
   /** Reads the grants on every scan, so that nothing is read under a revoked grant. */
   private CompletionStage<Void> readGrants() {
     return target.filter().mayMatchShared()
-        ? ports.sharing().sharedWith(target.user()).thenAccept(found -> grants = found)
+        ? ports.sharing().shares(target.user()).thenAccept(found -> grants = found)
         : CompletableFuture.completedStage(null);
   }
 
   private CompletionStage<Void> readVersions(Predicate<AccountId> hasChanged) {
     Set<AccountId> accounts = new HashSet<>(Set.of(target.user()));
-    grants.forEach(access -> accounts.add(access.owner()));
+    grants.available().forEach(access -> accounts.add(access.owner()));
     treeVersions.keySet().retainAll(accounts);
     accounts.removeIf(account -> treeVersions.containsKey(account) && !hasChanged.test(account));
     Map<AccountId, List<MailboxId>> known = byAccount(mailboxVersions.keySet().stream());
@@ -139,12 +139,12 @@ final class FolderScan {
   private CompletionStage<Void> readFolders(boolean hasAccountDataChanged) {
     if (treeVersions.equals(previous.treeVersions())
         && grants.equals(previous.grants())
-        && (grants.isEmpty() || !hasAccountDataChanged)) {
+        && (!grants.hasOwners() || !hasAccountDataChanged)) {
       return CompletableFuture.completedStage(null);
     }
     VisibleFoldersReader reader =
         new VisibleFoldersReader(ports.folders(), ports.sharing(), ports.accountData());
-    return (grants.isEmpty()
+    return (!grants.hasOwners()
             ? reader.forNames(target.user(), List.of())
             : reader.all(target.user()))
         .thenCompose(visible -> reserve(reader, visible));

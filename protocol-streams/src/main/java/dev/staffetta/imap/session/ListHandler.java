@@ -103,7 +103,9 @@ final class ListHandler {
       boolean hasSelectedInferiors =
           selects(SelectionOption.RECURSIVEMATCH) && selectedInferiors(name).findAny().isPresent();
       if (isSelected) {
-        if (!request.status().isEmpty() && tree.mailbox(name).isPresent()) {
+        // RFC 5819 2: a STATUS that cannot be looked up is dropped.
+        if (!request.status().isEmpty()
+            && tree.mailbox(name).filter(id -> !folders.isUnavailable(id)).isPresent()) {
           (folders.readable(name).isPresent() ? selectable : unreadableNames).add(name);
         }
         step.send(line(step, name, hasSelectedInferiors));

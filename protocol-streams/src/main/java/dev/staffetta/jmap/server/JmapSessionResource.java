@@ -1,6 +1,7 @@
 package dev.staffetta.jmap.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.google.common.hash.Hashing;
 import dev.staffetta.config.JmapSettings;
 import dev.staffetta.jmap.JmapCapability;
@@ -11,14 +12,27 @@ import dev.staffetta.jmap.account.JmapAccounts;
 import dev.staffetta.jmap.account.JmapCapabilities;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.LastListing;
+import dev.staffetta.ports.Shares;
+import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.groupware.DirectoryAccount;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The session object, which a client fetches first: the server's capabilities, accounts and URLs
  * (RFC 8620 2).
  */
 public final class JmapSessionResource {
+  /** Has one item for each owner: the Account object. */
+  private static final LastListing<String> LAST_LISTING =
+      new LastListing<>("accounts", String.class, JmapIds::of);
+
   private final ObjectNode json;
 
   private JmapSessionResource(ObjectNode json) {
@@ -67,6 +81,23 @@ public final class JmapSessionResource {
     return new JmapSessionResource(json);
   }
 
+  /** Records the shared accounts, and adds those of unavailable owners as they were last listed. */
+  public CompletionStage<JmapSessionResource> withUnavailable(
+      AccountDataStore store, AccountId user, Shares shares) {
+    Map<String, List<String>> shared = new HashMap<>();
+    json.get("accounts")
+        .properties()
+        .forEach(account -> shared.put(account.getKey(), List.of(account.getValue().toString())));
+    shared.keySet().removeAll(Set.of(JmapIds.of(user), JmapIds.of(DirectoryAccount.of(user))));
+    return LAST_LISTING.update(store, user, shares, shared).thenApply(this::with);
+  }
+
+  /** Adds all shared accounts as they were last listed, for when no grant can be read. */
+  public CompletionStage<JmapSessionResource> withLastListed(
+      AccountDataStore store, AccountId user) {
+    return LAST_LISTING.read(store, user).thenApply(this::with);
+  }
+
   /**
    * The session state: a hash of the content, so it is the same on nodes with the same settings.
    */
@@ -92,5 +123,14 @@ public final class JmapSessionResource {
             "eventSourceUrl",
             paths + "eventsource?types={types}&closeafter={closeafter}&ping={ping}")
         .put("state", state());
+  }
+
+  private JmapSessionResource with(Map<String, List<String>> accounts) {
+    ObjectNode whole = json.deepCopy();
+    new TreeMap<>(accounts)
+        .forEach(
+            (id, account) ->
+                whole.withObjectProperty("accounts").putRawValue(id, new RawValue(account.get(0))));
+    return new JmapSessionResource(whole);
   }
 }

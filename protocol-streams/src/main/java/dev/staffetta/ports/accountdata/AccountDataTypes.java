@@ -66,6 +66,9 @@ public final class AccountDataTypes {
   public static final AccountDataType SHARE_NOTIFICATIONS =
       value("share-notifications", "share notifications", LARGE, 4)
           .declare(Restore.OMIT, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
+  public static final AccountDataType LAST_LISTINGS =
+      rows("last-listings", "the shares that clients were last shown", LARGE, 7)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
   public static final AccountDataType COLLECTION_PROPERTIES =
       value(
               "collection-properties",

@@ -2,6 +2,7 @@ package dev.staffetta.ports.groupware;
 
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.Shares;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +18,7 @@ public interface CollectionSharing {
   CompletionStage<Access> collectionAccess(AccountId user, AccountId owner);
 
   /** The user's non-empty {@link #collectionAccess} to other accounts, by the owner's address. */
-  CompletionStage<List<Access>> collectionsSharedWith(AccountId user);
+  CompletionStage<Shares> collectionsSharedWith(AccountId user);
 
   /** The accounts that may share something with a user. Reads none of their partitions. */
   CompletionStage<List<AccountId>> possibleOwners(AccountId user);

@@ -10,6 +10,7 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.model.ShareNotification;
 import dev.staffetta.model.ShareNotifications;
 import dev.staffetta.model.TeamGrant;
+import dev.staffetta.ports.Shares;
 import dev.staffetta.ports.Sharing;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.CollectionInfo;
@@ -29,6 +30,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * {@link Sharing} within domains, without limits. It answers, and calls all listeners, before a
@@ -82,13 +84,19 @@ public final class MemorySharing implements Sharing, CollectionSharing {
   }
 
   @Override
-  public CompletionStage<List<Access>> collectionsSharedWith(AccountId user) {
-    return accessTo(user, CollectionId::isCollectionNumber);
+  public CompletionStage<Shares> shares(AccountId user) {
+    return sharesOf(user, MemorySharing::isMailbox);
+  }
+
+  @Override
+  public CompletionStage<Shares> collectionsSharedWith(AccountId user) {
+    return sharesOf(user, CollectionId::isCollectionNumber);
   }
 
   @Override
   public CompletionStage<List<AccountId>> possibleOwners(AccountId user) {
-    return collectionsSharedWith(user).thenApply(all -> all.stream().map(Access::owner).toList());
+    return accessTo(user, CollectionId::isCollectionNumber)
+        .thenApply(all -> all.stream().map(Access::owner).toList());
   }
 
   @Override
@@ -123,6 +131,20 @@ public final class MemorySharing implements Sharing, CollectionSharing {
               return grants.values().removeIf(Access::isEmpty);
             })
         .thenAccept(changed -> {});
+  }
+
+  private CompletionStage<Shares> sharesOf(AccountId user, LongPredicate isKept) {
+    return accessTo(user, isKept)
+        .thenCombine(
+            grantsTo(user),
+            (available, all) ->
+                new Shares(
+                    available,
+                    all.stream()
+                        .map(Access::owner)
+                        .filter(unavailableOwners::contains)
+                        .collect(Collectors.toSet()),
+                    !all.isEmpty()));
   }
 
   private static boolean isMailbox(long number) {
