@@ -500,6 +500,7 @@ class PartitionOutageTest {
                           .header("Depth", "1")
                           .method("PROPFIND", HttpRequest.BodyPublishers.noBody()))
                   .body())
+          .as(home)
           .contains("(" + lostTeam + ")");
     }
   }

@@ -11,6 +11,7 @@ import dev.staffetta.ports.groupware.CollectionGrant;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.CollectionInfo;
 import dev.staffetta.ports.groupware.CollectionKind;
+import dev.staffetta.ports.groupware.DirectoryAccount;
 import dev.staffetta.ports.groupware.Edit;
 import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.GroupwareStore;
@@ -75,10 +76,7 @@ public final class GuardedGroupware implements Groupware {
                                 Stream.concat(
                                         Stream.of(Access.own(user)), others.available().stream())
                                     .toList(),
-                                access ->
-                                    views
-                                        .view(access)
-                                        .thenApply(view -> view.home(properties).ofKind(kind))))
+                                access -> listed(access, kind, properties)))
                     .thenApply(byOwner -> byOwner.stream().flatMap(List::stream).toList())
                     .thenCompose(found -> withUnavailable(user, kind, found, others)));
   }
@@ -304,6 +302,21 @@ public final class GuardedGroupware implements Groupware {
                 user.equals(owner) && kinds.equals(EnumSet.allOf(CollectionKind.class))
                     ? unrestricted.get()
                     : views.view(user, owner).thenCompose(restricted));
+  }
+
+  /** The directory is read from the domain's partition, which the user's own data does not need. */
+  private CompletionStage<List<VisibleCollection>> listed(
+      Access access, CollectionKind kind, ReaderProperties properties) {
+    return views
+        .view(access)
+        .thenApply(view -> view.home(properties).ofKind(kind))
+        .exceptionallyCompose(
+            failure ->
+                DirectoryAccount.is(access.owner())
+                    ? CompletableFuture.completedStage(
+                        List.of(
+                            ListedCollection.directoryOf(access.user()).show(access.owner(), kind)))
+                    : CompletableFuture.failedStage(failure));
   }
 
   private CompletionStage<List<VisibleCollection>> withUnavailable(

@@ -24,6 +24,13 @@ record ListedCollection(long number, Map<String, String> properties, Permission 
         visible.id().number(), visible.info().properties(), visible.permission());
   }
 
+  static ListedCollection directoryOf(AccountId user) {
+    return new ListedCollection(
+        CollectionId.DEFAULT_ADDRESS_BOOK,
+        Map.of(CollectionInfo.DISPLAY_NAME, user.domain()),
+        Permission.READ);
+  }
+
   VisibleCollection show(AccountId owner, CollectionKind kind) {
     CollectionId id = new CollectionId(owner, number);
     return new VisibleCollection(
