@@ -1,6 +1,7 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.report.JournalReport;
@@ -27,7 +28,17 @@ record ArchiveCopy(
    * @param key see {@link JournalReport}
    */
   record Archive(
-      String domain, Optional<AccountId> account, Optional<MailAddress> address, String key) {}
+      String domain, Optional<MailAddress> account, Optional<MailAddress> address, String key) {
+    static Archive of(String domain, DomainSettings settings) {
+      return new Archive(
+          domain,
+          settings
+              .get(DomainSettings.ARCHIVE_ACCOUNT)
+              .map(named -> new AccountId(named.toString()).mailAddress()),
+          settings.get(DomainSettings.ARCHIVE_ADDRESS),
+          settings.get(DomainSettings.ARCHIVE_KEY).orElse(""));
+    }
+  }
 
   /** The same copy with the recipients of another path of the message. */
   ArchiveCopy plus(ArchiveCopy other) {

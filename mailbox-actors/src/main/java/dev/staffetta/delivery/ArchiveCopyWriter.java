@@ -9,22 +9,17 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailClient;
-import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DkimSigningService;
 import dev.staffetta.ports.HeaderRewrittenMessage;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.LocalCopy;
 import dev.staffetta.relay.OutboundEnvelope;
 import dev.staffetta.report.JournalReport;
-import java.time.Instant;
-import java.time.YearMonth;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -44,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public record ArchiveCopyWriter(
     Spool spool,
     DkimSigningService signatures,
-    LocalDelivery localDelivery,
+    ArchiveAccountWriter accounts,
     QueueSubmitter queues,
     DeliveryFanOut fanOut,
     ArchiveMetrics metrics,
@@ -71,7 +66,7 @@ public record ArchiveCopyWriter(
                 write(
                     mail,
                     copy,
-                    report(mail, copy, account.mailAddress(), ""),
+                    report(mail, copy, account, ""),
                     report -> store(mail, copy, account, report)));
     CompletionStage<Void> queued =
         Stages.each(
@@ -155,31 +150,23 @@ public record ArchiveCopyWriter(
                 new HeaderRewrittenMessage(spooled, report.id(), ByteString.emptyByteString(), 0));
   }
 
+  /** Whatever keeps the account from taking the copy now, the copy waits for it in the queue. */
   private CompletionStage<Void> store(
-      DeliveryProgress mail, ArchiveCopy copy, AccountId account, SpooledMessage report) {
-    return localDelivery
-        .deliverTo(MailboxId.inboxOf(account), report, Set.of(), mail.now())
-        .thenApply(stored -> LocalDelivery.INBOX)
+      DeliveryProgress mail, ArchiveCopy copy, MailAddress account, SpooledMessage report) {
+    String domain = copy.archive().domain();
+    return accounts
+        .write(domain, account, report, mail.now())
+        .thenAccept(folder -> trace(mail, copy, account).delivered(folder, IN_TRACE))
         .exceptionallyCompose(
             failure ->
-                Refusal.of(failure).code() == Refusal.Code.LIMIT
-                    ? storeByMonth(account, report, mail.now())
-                    : CompletableFuture.failedStage(failure))
-        .thenAccept(
-            folder -> {
-              metrics.countStored();
-              trace(mail, copy, account.mailAddress()).delivered(folder, IN_TRACE);
-            });
-  }
-
-  /** Nobody tidies an archive, so its INBOX reaches the limit of a mailbox one day. */
-  private CompletionStage<String> storeByMonth(
-      AccountId account, SpooledMessage report, Instant now) {
-    String folder = YearMonth.from(now.atOffset(ZoneOffset.UTC)).toString();
-    return localDelivery
-        .findOrCreateFolder(account, folder)
-        .thenCompose(mailbox -> localDelivery.deliverTo(mailbox, report, Set.of(), now))
-        .thenApply(stored -> folder);
+                queues
+                    .submitLocalCopy(
+                        LocalCopy.forArchive(domain, account, mail.now()), report, failure)
+                    .thenRun(
+                        () -> {
+                          metrics.countDeferral();
+                          trace(mail, copy, account).record(DeliveryEvent.Outcome.QUEUED, IN_TRACE);
+                        }));
   }
 
   private CompletionStage<Void> queue(

@@ -8,10 +8,11 @@ import dev.staffetta.domain.recipient.AliasExpansion;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.inbound.malware.ScanResult;
 import dev.staffetta.inbound.quarantine.ReleasedMessage;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.model.MailClient;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.UnarchivedMessage;
@@ -25,20 +26,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which domains get an archive copy of a message, and which recipients each may know: the
  * sending domain all that its user named, and every domain its own addresses and their targets.
+ *
+ * @param canQueue whether a copy for an account can wait in the relay queue; until then, mail is
+ *     deferred while the account is not ready
  */
-public record ArchivePlanner(DomainSettingsStore settings, ArchiveResolver archives) {
+public record ArchivePlanner(
+    DomainSettingsStore settings,
+    DomainQuotas quotas,
+    ArchiveAccountWriter accounts,
+    BooleanSupplier canQueue) {
+  private static final Logger log = LoggerFactory.getLogger(ArchivePlanner.class);
 
   /** A hosted domain that keeps an archive. */
   private record Domain(String name, DomainSettings settings) {}
 
   /**
-   * The copies for one path of a message. Fails temporarily if an archive cannot take its copy, so
-   * call it before anybody gets the message.
+   * The copies for one path of a message. Fails temporarily if it is submitted in a domain that has
+   * no room for its copy, so call it before anybody gets the message.
    *
    * @param refused the envelope recipients in other tenants that a held submitter may not reach
    */
@@ -71,6 +83,7 @@ public record ArchivePlanner(DomainSettingsStore settings, ArchiveResolver archi
                       boolean isSender = senders.stream().anyMatch(isOwn);
                       return copyFor(
                           domain,
+                          isSender,
                           mail,
                           recipients(
                               mail,
@@ -172,21 +185,61 @@ public record ArchivePlanner(DomainSettingsStore settings, ArchiveResolver archi
   }
 
   private CompletionStage<List<ArchiveCopy>> copyFor(
-      Domain domain, DeliveryProgress mail, Set<Recipient> recipients) {
+      Domain domain, boolean isSender, DeliveryProgress mail, Set<Recipient> recipients) {
     if (recipients.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
     // What a script has removed before a redirect must not reach the next domain's archive.
     SpooledMessage message = mail.version();
     Envelope envelope = mail.path().edit().isPresent() ? mail.envelope() : mail.trace().envelope();
-    // A full domain still gets the server's bounces and warnings.
-    boolean needsRoom =
-        mail.submitter().isPresent() || !mail.trace().client().equals(MailClient.NONE);
-    return archives
-        .resolve(
-            domain.name(), domain.settings(), needsRoom ? message.size() : 0, !mail.isRedirected())
+    ArchiveCopy.Archive archive = ArchiveCopy.Archive.of(domain.name(), domain.settings());
+    // Only a domain's own users are stopped when it is full. Other mail has passed RCPT, and its
+    // sender and other recipients may be of any tenant.
+    boolean needsRoom = isSender && mail.submitter().isPresent() && !mail.isRedirected();
+    return Stages.each(
+            archive.account().stream().toList(),
+            account ->
+                (needsRoom ? requireRoom(domain.name(), message.size()) : Stages.done())
+                    .thenCompose(
+                        hasRoom ->
+                            canQueue.getAsBoolean()
+                                ? Stages.done()
+                                : accounts
+                                    .findReady(domain.name(), account)
+                                    .thenAccept(ready -> {})))
+        .exceptionally(
+            failure -> {
+              throw deferral(domain, mail, Refusal.of(failure));
+            })
         .thenApply(
-            archive ->
+            ready ->
                 List.of(new ArchiveCopy(archive, message, envelope.reversePath(), recipients)));
+  }
+
+  private CompletionStage<Void> requireRoom(String domain, long sizeInBytes) {
+    return quotas
+        .roomInDomain(domain, sizeInBytes)
+        .thenAccept(
+            room -> {
+              if (room < sizeInBytes) {
+                throw new Refusal(Refusal.Code.OVERQUOTA, "the domain has reached its max-storage");
+              }
+            });
+  }
+
+  /**
+   * A redirect fails for good if waiting cannot help, since its account may have kept the message.
+   */
+  private Refusal deferral(Domain domain, DeliveryProgress mail, Refusal cause) {
+    accounts.metrics().countDeferral();
+    log.warn(
+        "Mail of {} is not accepted, because its archive copy cannot be stored: {}",
+        domain.name(),
+        cause.getMessage());
+    boolean isFinal = mail.isRedirected() && cause.code() != Refusal.Code.UNAVAILABLE;
+    // Another tenant may see this text, and must not learn of the archive.
+    return new Refusal(
+        isFinal ? Refusal.Code.CANNOT : Refusal.Code.UNAVAILABLE,
+        "the domain " + domain.name() + " cannot take mail now");
   }
 }

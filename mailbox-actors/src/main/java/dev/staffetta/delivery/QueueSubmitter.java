@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ public final class QueueSubmitter {
   private final SrsRewriter srs;
   private final List<OutboundStep> steps;
   private final QueueSelector selector;
+  private final BooleanSupplier takesLocalCopies;
 
   /** Set after construction, because the queues need delivery for their DSNs. */
   private volatile Optional<RelayQueues> queues = Optional.empty();
@@ -47,7 +49,9 @@ public final class QueueSubmitter {
       DomainQuotas quotas,
       SrsRewriter srs,
       List<OutboundStep> steps,
-      QueueSelector selector) {
+      QueueSelector selector,
+      BooleanSupplier takesLocalCopies) {
+    this.takesLocalCopies = takesLocalCopies;
     this.selector = selector;
     this.relayHosts = new RelayHostSelector(domainSettings);
     this.forwardingQuota = new ForwardingQuota(quotas, domainSettings, () -> queues.orElseThrow());
@@ -80,12 +84,7 @@ public final class QueueSubmitter {
   /** Queues the archive copy of a message. Idempotent. */
   CompletionStage<Void> submitArchiveCopy(
       DeliveryProgress mail, OutboundEnvelope envelope, SpooledMessage report) {
-    RelayQueues relay =
-        queues.orElseThrow(
-            () ->
-                new Refusal(
-                    Refusal.Code.UNAVAILABLE,
-                    "mail to other servers cannot be sent from here yet"));
+    RelayQueues relay = attachedQueues();
     return relayHosts
         .route(new RelayedMessage(envelope, report, Optional.empty()))
         .thenCompose(routed -> applySteps(new OutboundMail(routed, report)))
@@ -96,6 +95,35 @@ public final class QueueSubmitter {
                         queue ->
                             relay.accept(
                                 queue, outbound.envelope(), outbound.message(), Optional.empty())));
+  }
+
+  /**
+   * Queues a {@link LocalCopy}. Any queue will do, because its mailbox recognizes a duplicate.
+   *
+   * @param cause why it was not stored; the failure of this call until the upgrade is finalized
+   */
+  public CompletionStage<Void> submitLocalCopy(
+      OutboundEnvelope envelope, SpooledMessage copy, Throwable cause) {
+    if (!takesLocalCopies.getAsBoolean()) {
+      return CompletableFuture.failedStage(cause);
+    }
+    return selector
+        .choose(envelope.destination())
+        .thenCompose(queue -> attachedQueues().accept(queue, envelope, copy, Optional.empty()))
+        .thenRun(
+            () ->
+                log.warn(
+                    "{}: the copy for {} waits in the queue: {}",
+                    copy.content(),
+                    envelope.recipients().get(0),
+                    Refusal.of(cause).getMessage()));
+  }
+
+  private RelayQueues attachedQueues() {
+    return queues.orElseThrow(
+        () ->
+            new Refusal(
+                Refusal.Code.UNAVAILABLE, "mail to other servers cannot be sent from here yet"));
   }
 
   private CompletionStage<Void> enqueue(

@@ -101,7 +101,7 @@ final class DeliveryConnection extends AbstractBehavior<DeliveryConnection.Comma
   private record SendCompleted(InFlightItem.SendResult result, long readAtNanos)
       implements Command {}
 
-  private record IdleTimeout() implements Command {}
+  record IdleTimeout() implements Command {}
 
   /** The collaborators and settings of a connection. */
   record Dependencies(

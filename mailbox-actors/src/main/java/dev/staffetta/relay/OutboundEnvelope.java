@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param recipients at least one, without duplicates
  * @param isTlsOptional whether the header has TLS-Required: No (RFC 8689 3)
  * @param accepted when this server accepted the message
- * @param relayDomain the local domain whose relay host is used, if any
+ * @param relayDomain the local domain whose relay host is used, or the route of a {@link LocalCopy}
  * @param provenance empty if release 0.2.0 or an earlier one queued the message
  * @param origin empty for this server's own reports, and for mail queued below feature level 5
  * @param pool the address pool that it is sent from, if one was chosen

@@ -153,12 +153,18 @@ final class QueueConnectionManager {
           queueContext
               .context()
               .spawnAnonymous(
-                  DeliveryConnection.create(
-                      destination.name,
-                      connection,
-                      queueContext.owner(),
-                      queueContext.means().delivery(),
-                      queueContext.context().getSelf()));
+                  LocalCopy.onRoute(destination.name)
+                      .map(
+                          kind ->
+                              new LocalConnection(queueContext, destination.name, kind).behavior())
+                      .orElseGet(
+                          () ->
+                              DeliveryConnection.create(
+                                  destination.name,
+                                  connection,
+                                  queueContext.owner(),
+                                  queueContext.means().delivery(),
+                                  queueContext.context().getSelf())));
       // The actor is not restarted: its termination counts as a failed attempt, and a new one is
       // started when needed.
       queueContext.context().watchWith(actor, new ConnectionEnded(destination.name, actor));

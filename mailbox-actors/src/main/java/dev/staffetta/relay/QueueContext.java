@@ -31,6 +31,7 @@ record QueueContext(
       Function<Function<QueueReader, Object>, CompletionStage<Object>> store,
       DeliveryConnection.Dependencies delivery,
       DsnSender reports,
+      LocalCopy.Sink localCopies,
       HeldSenders heldSenders,
       IntSupplier partitions,
       RelayScheduleSettings schedule,

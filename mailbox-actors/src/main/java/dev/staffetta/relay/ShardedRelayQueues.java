@@ -65,6 +65,7 @@ public final class ShardedRelayQueues implements RelayQueues {
       SourceSelector.Factory sources,
       ClusterThrottles throttles,
       DsnSender reports,
+      LocalCopy.Sink localCopies,
       HeldSenders heldSenders) {}
 
   /**
@@ -142,6 +143,7 @@ public final class ShardedRelayQueues implements RelayQueues {
                             reader -> query.apply(new QueueReader(reader))),
                     delivery,
                     services.reports(),
+                    services.localCopies(),
                     services.heldSenders(),
                     store::partitions,
                     settings.schedule(),

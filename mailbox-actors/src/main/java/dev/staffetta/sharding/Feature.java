@@ -133,7 +133,8 @@ public enum Feature {
   HOLDER_EPOCHS(7, "What a login leaves behind ends with it"),
   INBOUND_OUTCOMES(7, "Inbound"),
 
-  OUTBOUND_OUTCOMES(7, "Outbound"),
+  /** An older node would send a queued local copy to another server, and not know the SRS key. */
+  OUTBOUND_OUTCOMES(7, "Archive and Sent copies wait in the queue, and forwarded mail passes SPF"),
 
   IMPORT_RECORDS(7, "Imports"),
 

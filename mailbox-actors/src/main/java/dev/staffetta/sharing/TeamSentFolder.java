@@ -44,6 +44,14 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
   private final SentCopyLog sentCopyLog;
   private final Clock clock;
 
+  /** Set after construction, because delivery is assembled later. */
+  private volatile RetryQueue retries = (team, copy, cause) -> CompletableFuture.failedStage(cause);
+
+  /** Keeps a copy that cannot be filed now, and calls {@link #fileNow} until that succeeds. */
+  public interface RetryQueue {
+    CompletionStage<Void> add(AccountId team, SpooledMessage copy, Throwable cause);
+  }
+
   public TeamSentFolder(
       StoredSharing sharing,
       Folders folders,
@@ -57,6 +65,10 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
     this.quotas = quotas;
     this.sentCopyLog = new SentCopyLog(accountData, clock);
     this.clock = clock;
+  }
+
+  public void retryThrough(RetryQueue queue) {
+    retries = queue;
   }
 
   @Override
@@ -90,6 +102,21 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
     // recipient too.
     SpooledMessage copy =
         new HeaderRewrittenMessage(message, ContentId.random(), ByteString.emptyByteString(), 0);
+    return fileNow(team, copy, clock.instant())
+        .exceptionallyCompose(failure -> retries.add(team, copy, failure))
+        .exceptionally(
+            failure -> {
+              log.warn(
+                  "Message {} was sent as {}, but cannot be filed in its Sent folder: {}",
+                  message.content(),
+                  team,
+                  Refusal.of(failure).getMessage());
+              return null;
+            });
+  }
+
+  /** Files the server's copy, unless the folder has the message already. Idempotent. */
+  public CompletionStage<Void> fileNow(AccountId team, SpooledMessage copy, Instant sentAt) {
     return folders
         .tree(team)
         .thenCompose(
@@ -103,16 +130,8 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
         .thenCompose(
             sent ->
                 earlierCopy(sent, copy)
-                    .thenCompose(found -> found.isPresent() ? Stages.done() : file(sent, copy)))
-        .exceptionally(
-            failure -> {
-              log.warn(
-                  "Message {} was sent as {}, but cannot be filed in its Sent folder: {}",
-                  message.content(),
-                  team,
-                  Refusal.of(failure).getMessage());
-              return null;
-            });
+                    .thenCompose(
+                        found -> found.isPresent() ? Stages.done() : file(sent, copy, sentAt)));
   }
 
   @Override
@@ -151,7 +170,7 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
                     : CompletableFuture.completedStage(false));
   }
 
-  private CompletionStage<Void> file(MailboxId sent, SpooledMessage copy) {
+  private CompletionStage<Void> file(MailboxId sent, SpooledMessage copy, Instant sentAt) {
     return quotas
         .hasRoom(sent.account(), copy.size())
         .thenCompose(
@@ -159,7 +178,7 @@ public final class TeamSentFolder implements SendAs, ForwardingMailboxes {
               if (!hasRoom) {
                 throw new Refusal(Refusal.Code.OVERQUOTA, "the account is over its quota");
               }
-              return mailboxes.append(sent, copy, Set.of("\\Seen"), clock.instant());
+              return mailboxes.append(sent, copy, Set.of("\\Seen"), sentAt);
             })
         .thenCompose(appended -> recorded(sent, copy, appended, true))
         .thenAccept(appended -> {});

@@ -9,10 +9,10 @@ import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.config.FeedbackSettings;
 import dev.staffetta.config.RelaySettings;
+import dev.staffetta.delivery.ArchiveAccountWriter;
 import dev.staffetta.delivery.ArchiveCopyWriter;
 import dev.staffetta.delivery.ArchiveMetrics;
 import dev.staffetta.delivery.ArchivePlanner;
-import dev.staffetta.delivery.ArchiveResolver;
 import dev.staffetta.delivery.ClusterDeliveryService;
 import dev.staffetta.delivery.CrossTenantCounter;
 import dev.staffetta.delivery.CrossTenantPolicy;
@@ -22,6 +22,7 @@ import dev.staffetta.delivery.EditedVersionGuard;
 import dev.staffetta.delivery.ForwardingFallback;
 import dev.staffetta.delivery.ForwardingGuard;
 import dev.staffetta.delivery.ListCopies;
+import dev.staffetta.delivery.LocalCopySink;
 import dev.staffetta.delivery.LocalDelivery;
 import dev.staffetta.delivery.LocalPlanner;
 import dev.staffetta.delivery.MalwareDisposal;
@@ -37,6 +38,7 @@ import dev.staffetta.delivery.SenderNotifier;
 import dev.staffetta.delivery.SieveDelivery;
 import dev.staffetta.delivery.SieveFolderResolver;
 import dev.staffetta.delivery.SrsRewriter;
+import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.feedback.FeedbackReceiver;
@@ -56,6 +58,7 @@ import dev.staffetta.ports.InboundChecker;
 import dev.staffetta.ports.MailTrace;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.ImipReceiver;
+import dev.staffetta.relay.LocalCopy;
 import dev.staffetta.relay.OutboundMail;
 import dev.staffetta.relay.OutboundStep;
 import dev.staffetta.relay.QueueSelector;
@@ -92,6 +95,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Assembles the stages of delivery, and connects them to the relay queues. */
@@ -112,6 +116,7 @@ final class DeliveryServices {
   private final AccountServices accounts;
   private final SplitDelivery split;
   private final AutomaticMessageSender automaticMessages;
+  private final LocalCopySink localCopies;
 
   DeliveryServices(
       NodeContext node,
@@ -170,6 +175,7 @@ final class DeliveryServices {
             accounts.domainSettings,
             node.external().routes(),
             node.external().transport());
+    BooleanSupplier hasOutcomes = node.upgradeGate().of(Feature.OUTBOUND_OUTCOMES);
     DomainQuotas quotas = accounts.limits.quotas;
     SrsRewriter srs =
         new SrsRewriter(settings.forwardingKey(), node.upgradeGate().of(Feature.SENDER_REPUTATION));
@@ -177,7 +183,12 @@ final class DeliveryServices {
         new QueueSelector(
             node.store(), storage.accountData, new DomainWitnesses(node.system())::isEnabled);
     QueueSubmitter queues =
-        new QueueSubmitter(accounts.domainSettings, quotas, srs, outboundSteps(), selector);
+        new QueueSubmitter(
+            accounts.domainSettings, quotas, srs, outboundSteps(), selector, hasOutcomes);
+    accounts.teamSent.retryThrough(
+        (team, copy, cause) ->
+            queues.submitLocalCopy(
+                LocalCopy.forSentFolder(team, node.clock().instant()), copy, cause));
     ListCopies copies =
         new ListCopies(node.external().names(), accounts.signatures, node.materializer());
     DeliveryFanOut fanOut =
@@ -234,11 +245,22 @@ final class DeliveryServices {
             node.upgradeGate());
     LocalPlanner local = localPlanner(scripts, guard, copies, fanOut, imip);
 
+    ArchiveAccountWriter archiveAccounts =
+        new ArchiveAccountWriter(
+            accounts.recipients,
+            node.store(),
+            node.contents().admission(),
+            local.localDelivery(),
+            archived);
     ArchivePlanner archives =
-        new ArchivePlanner(
+        new ArchivePlanner(accounts.domainSettings, quotas, archiveAccounts, hasOutcomes);
+    this.localCopies =
+        new LocalCopySink(
             accounts.domainSettings,
-            new ArchiveResolver(
-                accounts.recipients, quotas, node.store(), node.contents().admission(), archived));
+            new DomainRemovals(node.store()),
+            new AccountAddresses(accounts.recipients, storage.accountData),
+            archiveAccounts,
+            accounts.teamSent);
     this.deliveries =
         new ClusterDeliveryService(
             lookup,
@@ -252,7 +274,7 @@ final class DeliveryServices {
             new ArchiveCopyWriter(
                 storage.spool,
                 accounts.signatures,
-                local.localDelivery(),
+                archiveAccounts,
                 queues,
                 fanOut,
                 archived,
@@ -292,6 +314,7 @@ final class DeliveryServices {
                 sourceSelectors,
                 throttles,
                 deliveries.reports(),
+                localCopies,
                 holds.heldSenders()),
             node.external().clock(),
             node.hosts(),

@@ -147,6 +147,9 @@ final class QueueFixture implements AutoCloseable {
                     .thenCombine(readings, (found, now) -> found),
             delivery,
             this::report,
+            (kind, mail, copy) -> {
+              throw new AssertionError("no test queues a local copy");
+            },
             holds,
             () -> 1,
             settings.schedule(),

@@ -173,6 +173,30 @@ class TeamMailboxTest {
     assertThat(run("apply", file).failed()).contains("read-write, read-only or send-as");
   }
 
+  @Test
+  void aSentCopyWaitsUntilTheTeamHasRoom() throws IOException {
+    NODE.tenant("tight.example", "support", "alice", "bob");
+    String team = "support@tight.example";
+    run("account", "share", team, "alice@tight.example", "--send-as").succeeded();
+    run("account", "quota", team, "1").succeeded();
+    send("alice@tight.example", team, message(team, "waiting"), "bob@tight.example");
+    assertThat(messages(team, "Sent")).isEmpty();
+
+    run("account", "rename", team, "help@tight.example").succeeded();
+    run("account", "quota", "help@tight.example", "1M").succeeded();
+
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              run("queue", "retry", "--domain", "tight.example");
+              assertThat(messages("help@tight.example", "Sent"))
+                  .singleElement()
+                  .asString()
+                  .contains("Subject: waiting", "Seen");
+            });
+  }
+
   private static CliRun run(Object... words) {
     return CliRun.of(
         List.of(words),

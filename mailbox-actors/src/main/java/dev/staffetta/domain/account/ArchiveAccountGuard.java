@@ -8,8 +8,8 @@ import dev.staffetta.ports.DomainSettingsStore;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps a domain's archive account at its address. Otherwise the domain's mail would be deferred,
- * and then be copied to whoever gets the address next.
+ * Keeps a domain's archive account at its address. Otherwise the domain's mail would be copied to
+ * whoever gets the address next.
  */
 public record ArchiveAccountGuard(DomainSettingsStore settings) {
   /** Whether this is the account's own address, in any spelling; a subaddress is not. */

@@ -355,21 +355,83 @@ class ArchiveCopyTest {
   }
 
   @Test
-  void mailIsDeferredBeforeAnybodyGetsItWhileTheArchiveIsMissing() throws Exception {
+  void aMissingArchiveHoldsUpNobodyAndGetsItsCopiesLater() throws Exception {
     NODE.tenant("missing.example", "ann");
     NODE.tenant("third.example", "zoe");
     // As a restore leaves it until it reaches the account, and as no request can set it.
-    for (String archive : List.of("archive@missing.example", "zoe@third.example")) {
-      TestNode.await(
-          NODE.node()
-              .mail()
-              .domainSettings()
-              .change("missing.example", Map.of("archive-account", archive)));
-      assertThatThrownBy(
-              () -> mail.receive("Subject: Early\r\n\r\nHello\r\n", "ann@missing.example"))
-          .hasMessageContaining("451");
+    for (String archive : List.of("zoe@third.example", "archive@missing.example")) {
+      setArchiveUnchecked("missing.example", archive);
+      mail.receive("Subject: Early\r\n\r\nHello\r\n", "ann@missing.example", "zoe@third.example");
     }
-    assertThat(mail.inbox("ann@missing.example") + mail.inbox("zoe@third.example")).isEmpty();
+    assertThat(mail.inbox("ann@missing.example")).contains("Early");
+    assertThat(mail.inbox("zoe@third.example"))
+        .contains("Early")
+        .doesNotContain("X-MS-Journal-Report");
+    eventually(
+        () ->
+            assertThat(cli("queue", "list", "--domain", "missing.example", "--json").succeeded())
+                .contains("archive@missing.example does not exist"));
+
+    NODE.node().addAccount("archive@missing.example", TestNode.PASSWORD);
+
+    retryUntil("missing.example", () -> assertThat(copies("missing.example")).hasSize(2));
+  }
+
+  @Test
+  void aCopyForWhichNoFolderHasRoomWaitsInTheQueue() throws Exception {
+    ApiClient tenant = archiving("packed.example", "ann", "next");
+    script(tenant, "ann@packed.example", "discard;");
+    for (int i = 0; i <= 2 * MAX_MESSAGES; i++) {
+      mail.receive("Subject: Number " + i + "\r\n\r\nHello\r\n", "ann@packed.example");
+    }
+
+    run("domain", "set", "packed.example", "archive-account=next@packed.example");
+
+    retryUntil(
+        "packed.example",
+        () -> assertThat(mail.inbox("next@packed.example")).contains("Number " + 2 * MAX_MESSAGES));
+  }
+
+  @Test
+  void theNextTenantOfADomainGetsNoWaitingCopy() throws Exception {
+    NODE.tenant("sold.example", "ann");
+    setArchiveUnchecked("sold.example", "archive@sold.example");
+    mail.receive("Subject: Secret\r\n\r\nHello\r\n", "ann@sold.example");
+    NODE.root().ok("DELETE /v1/accounts/ann@sold.example");
+    NODE.root().ok("DELETE /v1/domains/sold.example");
+
+    archiving("sold.example");
+
+    retryUntil("sold.example", () -> assertThat(heldCopyOf("sold.example")).isPresent());
+    assertThat(copies("sold.example")).isEmpty();
+  }
+
+  @Test
+  void anArchiveAddressThatIsNowHostedHereHoldsUpNobody() throws Exception {
+    NODE.tenant("client.example", "ann");
+    run("domain", "set", "client.example", "archive-address=vault@arrived.example");
+    NODE.tenant("arrived.example", "vault");
+
+    mail.receive("Subject: Private\r\n\r\nHello\r\n", "ann@client.example");
+
+    assertThat(outcomes("to=vault@arrived.example")).contains("queued");
+    assertThat(mail.inbox("vault@arrived.example")).isEmpty();
+  }
+
+  @Test
+  void aFullDomainHoldsUpNoOtherTenantAndArchivesWhatItGets() throws Exception {
+    archiving("crowded.example", "zoe");
+    run("domain", "set", "crowded.example", "max-storage=10K");
+    NODE.tenant("sharing.example", "ann");
+    NODE.root()
+        .ok(
+            "PUT /v1/aliases/all@sharing.example",
+            "{'targets':['ann@sharing.example','zoe@crowded.example']}");
+
+    mail.receive("Subject: Large\r\n\r\n" + "Hello\r\n".repeat(3000), "all@sharing.example");
+
+    assertThat(mail.inbox("ann@sharing.example")).containsOnlyOnce("Subject: Large");
+    assertThat(copies("crowded.example")).hasSize(1);
   }
 
   @Test
@@ -384,18 +446,17 @@ class ArchiveCopyTest {
         .hasMessageContaining("451");
   }
 
-  @Test
-  void aRedirectToADomainWithAFullArchiveKeepsTheMessageOnce() throws Exception {
-    archiving("crowded.example", "zoe");
-    run("domain", "set", "crowded.example", "max-storage=10K");
-    ApiClient tenant = archiving("redirecting.example", "ann");
-    script(tenant, "ann@redirecting.example", "keep; redirect \\\"zoe@crowded.example\\\";");
+  private static void setArchiveUnchecked(String domain, String archive) {
+    TestNode.await(
+        NODE.node().mail().domainSettings().change(domain, Map.of("archive-account", archive)));
+  }
 
-    mail.receive("Subject: Large\r\n\r\n" + "Hello\r\n".repeat(3000), "ann@redirecting.example");
-
-    assertThat(mail.inbox("ann@redirecting.example")).containsOnlyOnce("Subject: Large");
-    assertThat(mail.inbox("zoe@crowded.example")).isEmpty();
-    assertThat(copies("redirecting.example")).hasSize(1);
+  private static void retryUntil(String domain, ThrowingRunnable check) {
+    eventually(
+        () -> {
+          cli("queue", "retry", "--domain", domain);
+          check.run();
+        });
   }
 
   /** Adds a domain whose administrator sends its copies to the account archive. */

@@ -92,7 +92,9 @@ final class TeamSubmission {
                         sent ->
                             willBeDestroyed || sent.isEmpty()
                                 ? ports.submission().fileCopy(team, message)
-                                : addTo(new MailboxId(team, sent.get()), message, ports)))
+                                : addTo(new MailboxId(team, sent.get()), message, ports))
+                    // That copy can wait until the team has room.
+                    .exceptionallyCompose(failure -> ports.submission().fileCopy(team, message)))
         .exceptionally(
             failure -> {
               LOG.warn(

@@ -1,0 +1,88 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.admission.AdmissionControl;
+import dev.staffetta.domain.account.ArchiveAccountGuard;
+import dev.staffetta.domain.recipient.RecipientResolver;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.store.Store;
+import java.time.Instant;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Stores archive copies in the archive accounts of domains. */
+public record ArchiveAccountWriter(
+    RecipientResolver recipients,
+    Store store,
+    AdmissionControl admission,
+    LocalDelivery localDelivery,
+    ArchiveMetrics metrics) {
+
+  /** Returns the name of the folder. Idempotent. */
+  CompletionStage<String> write(
+      String domain, MailAddress address, SpooledMessage report, Instant now) {
+    return findReady(domain, address)
+        .thenCompose(
+            account ->
+                localDelivery
+                    .deliverTo(MailboxId.inboxOf(account), report, Set.of(), now)
+                    .thenApply(stored -> LocalDelivery.INBOX)
+                    .exceptionallyCompose(
+                        failure ->
+                            Refusal.of(failure).code() == Refusal.Code.LIMIT
+                                ? writeByMonth(account, report, now)
+                                : CompletableFuture.failedStage(failure)))
+        .thenApply(
+            folder -> {
+              metrics.countStored();
+              return folder;
+            });
+  }
+
+  /**
+   * Fails at once if the account does not exist, has no quorum or is overloaded. A tenant sets the
+   * address, so it leads only to an account of its domain, and no forward applies.
+   */
+  CompletionStage<AccountId> findReady(String domain, MailAddress address) {
+    return recipients
+        .resolve(address)
+        .thenCompose(
+            found -> {
+              AccountId account =
+                  found
+                      .owner()
+                      .filter(
+                          owner ->
+                              owner.domain().equals(domain)
+                                  && ArchiveAccountGuard.isAddressOf(owner, address))
+                      .orElseThrow(
+                          () ->
+                              new Refusal(
+                                  Refusal.Code.NONEXISTENT,
+                                  "the archive-account " + address + " does not exist"));
+              admission.requireNoBacklog(List.of(account));
+              return store
+                  .outages()
+                  .orRefuse(
+                      store.partitionOf(account.key()),
+                      () -> CompletableFuture.completedStage(account));
+            });
+  }
+
+  /** Nobody tidies an archive, so its INBOX reaches the limit of a mailbox one day. */
+  private CompletionStage<String> writeByMonth(
+      AccountId account, SpooledMessage report, Instant now) {
+    String folder = YearMonth.from(now.atOffset(ZoneOffset.UTC)).toString();
+    return localDelivery
+        .findOrCreateFolder(account, folder)
+        .thenCompose(mailbox -> localDelivery.deliverTo(mailbox, report, Set.of(), now))
+        .thenApply(stored -> folder);
+  }
+}

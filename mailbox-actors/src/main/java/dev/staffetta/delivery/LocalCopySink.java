@@ -1,0 +1,75 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.async.Stages;
+import dev.staffetta.domain.registry.DomainRemovals;
+import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.DomainSettingsStore;
+import dev.staffetta.ports.SpooledMessage;
+import dev.staffetta.relay.LocalCopy;
+import dev.staffetta.relay.OutboundEnvelope;
+import dev.staffetta.sharing.TeamSentFolder;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Stores the archive copies and the teams' sent copies that have waited in a relay queue. */
+public record LocalCopySink(
+    DomainSettingsStore settings,
+    DomainRemovals removals,
+    AccountLocator accounts,
+    ArchiveAccountWriter archives,
+    TeamSentFolder sentFolders)
+    implements LocalCopy.Sink {
+
+  @Override
+  public CompletionStage<Void> store(LocalCopy kind, OutboundEnvelope mail, SpooledMessage copy) {
+    // Queued mail outlives its domain, which may have been added again for somebody else.
+    return removals
+        .last(mail.destination())
+        .thenApply(removal -> removal.filter(mail.accepted()::isBefore).isPresent())
+        .thenCompose(
+            isRemoved ->
+                switch (kind) {
+                  case ARCHIVE ->
+                      isRemoved
+                          ? refused(Refusal.Code.NOPERM, "the domain has been removed")
+                          : archive(mail, copy);
+                  case SENT -> isRemoved ? Stages.done() : file(mail, copy);
+                });
+  }
+
+  /** Uses the current setting, so that naming another account gets the waiting copies stored. */
+  private CompletionStage<Void> archive(OutboundEnvelope mail, SpooledMessage copy) {
+    return settings
+        .cached(mail.destination())
+        .thenCompose(
+            found ->
+                found
+                    .get(DomainSettings.ARCHIVE_ACCOUNT)
+                    .map(
+                        address ->
+                            archives
+                                .write(mail.destination(), address, copy, mail.accepted())
+                                .thenAccept(folder -> {}))
+                    .orElseGet(
+                        () ->
+                            refused(
+                                Refusal.Code.NONEXISTENT, "the domain has no archive-account")));
+  }
+
+  /** The copy of a team that has been removed goes with it. */
+  private CompletionStage<Void> file(OutboundEnvelope mail, SpooledMessage copy) {
+    return accounts
+        .byKey(LocalCopy.teamOf(mail))
+        .thenCompose(
+            found ->
+                found
+                    .map(team -> sentFolders.fileNow(team.account(), copy, mail.accepted()))
+                    .orElseGet(Stages::done));
+  }
+
+  private static CompletionStage<Void> refused(Refusal.Code code, String reason) {
+    return CompletableFuture.failedStage(new Refusal(code, reason));
+  }
+}
