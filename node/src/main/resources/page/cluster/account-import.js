@@ -36,7 +36,7 @@ const describe = (/** @type {Api.AccountImporterFailure} */ {line, address, erro
 
 async function preview(/** @type {string} */ text) {
   /** @type {Api.AccountCsvPreview} */
-  const found = await ask('POST /v1/accounts/preview-csv?invite=true&refuse-common-passwords=true', text);
+  const found = await ask(`POST /v1/accounts/preview-csv?invite=true&refuse-common-passwords=true&min-password-length=${MIN_PASSWORD_LENGTH}`, text);
   if (!found.valid) {
     throw new Error([t('nothingToImport'), ...found.failures.map(describe)].join('\n'));
   }

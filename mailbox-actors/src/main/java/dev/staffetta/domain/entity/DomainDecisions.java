@@ -48,14 +48,14 @@ public final class DomainDecisions {
   static CommandDecision<DomainChange, Boolean> addAccount(
       DomainState state, DomainCommand.AddAccount command, DomainContext context) {
     requireExists(state);
-    AliasDomainDecisions.requireNotAliasDomain(state);
     String localPart = command.localPart();
-    if (state.aliases().containsKey(localPart)) {
-      throw new Refusal(
-          Refusal.Code.ALREADYEXISTS, localPart + "@" + state.name() + " is an alias");
-    }
     if (!state.accounts().has(localPart)) {
-      SettingsDecisions.requireRoomForAccount(state, context);
+      AccountAdmission.require(
+          state.name(),
+          localPart,
+          context.withPlan().apply(state.settings()),
+          state.aliases().keySet(),
+          state.accounts().size());
     }
     return state.accounts().has(localPart)
         ? CommandDecision.answer(false)

@@ -21,25 +21,35 @@ final class SettingsDecisions {
   }
 
   static void requireRoomForAccount(DomainState state, DomainContext context) {
-    requireRoom(state, context, DomainSettings.MAX_ACCOUNTS, state.accounts().size(), "accounts");
+    requireRoom(
+        state.name(),
+        context.withPlan().apply(state.settings()),
+        DomainSettings.MAX_ACCOUNTS,
+        state.accounts().size(),
+        "accounts");
   }
 
   static void requireRoomForAlias(DomainState state, DomainContext context) {
-    requireRoom(state, context, DomainSettings.MAX_ALIASES, state.aliases().size(), "aliases");
+    requireRoom(
+        state.name(),
+        context.withPlan().apply(state.settings()),
+        DomainSettings.MAX_ALIASES,
+        state.aliases().size(),
+        "aliases");
   }
 
-  private static void requireRoom(
-      DomainState state,
-      DomainContext context,
+  static void requireRoom(
+      String domain,
+      DomainSettings settings,
       DomainSetting<Integer> setting,
       int count,
       String things) {
-    int limit = context.withPlan().apply(state.settings()).get(setting).orElse(Integer.MAX_VALUE);
+    int limit = settings.get(setting).orElse(Integer.MAX_VALUE);
     if (count >= limit) {
       throw new Refusal(
           Refusal.Code.LIMIT,
           "%s has reached its limit of %d %s (%s)"
-              .formatted(state.name(), limit, things, setting.name()));
+              .formatted(domain, limit, things, setting.name()));
     }
   }
 }

@@ -57,7 +57,8 @@ public final class AccountBatchReader {
       String text = "";
       if (row instanceof AccountCsvParser.Row.Unreadable bad) {
         failures.add(new AccountImporter.Failure(line, bad.address(), bad.error()));
-      } else if (row instanceof AccountCsvParser.Row.Account account) {
+      } else if (row instanceof AccountCsvParser.Row.Account given) {
+        AccountCsvParser.Row.Account account = options.withDefaultScheme(given);
         try {
           ImportedAccount valid = ImportedAccount.of(account, options);
           check.accept(valid, line);

@@ -2,6 +2,7 @@ package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Quotas;
 import java.util.ArrayList;
@@ -50,8 +51,8 @@ public record AccountCsvPreview(
     }
   }
 
-  /** Reads a whole list; {@code domainCheck} throws a refusal to fail a line. */
-  public static AccountCsvPreview of(AccountBatchReader reader, Consumer<String> domainCheck) {
+  /** Reads a whole list; {@code check} throws a refusal to fail a line. */
+  public static AccountCsvPreview of(AccountBatchReader reader, Consumer<AccountId> check) {
     List<PreviewedAccount> accounts = new ArrayList<>();
     List<AccountImporter.Failure> failures = new ArrayList<>();
     AtomicLong valid = new AtomicLong();
@@ -60,7 +61,7 @@ public record AccountCsvPreview(
       AccountBatchReader.Batch batch =
           reader.next(
               (account, line) -> {
-                domainCheck.accept(account.id().domain());
+                check.accept(account.id());
                 if (valid.incrementAndGet() <= MAX_SHOWN) {
                   accounts.add(PreviewedAccount.of(account, line));
                 }

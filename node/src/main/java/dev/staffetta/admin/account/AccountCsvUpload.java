@@ -4,19 +4,21 @@ import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.csv.CsvEncoding;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.DomainSettingsStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Parses a whole list of accounts for the admin console, as the CLI does on its own machine. */
-final class AccountCsvUpload {
+public final class AccountCsvUpload {
   static final int EXPANSION = 10;
-  static final int MAX_SIZE_IN_BYTES = 4 * 1024 * 1024;
+  public static final int MAX_SIZE_IN_BYTES = 4 * 1024 * 1024;
   static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final int MAX_LINES = 50_000;
+  public static final int MAX_LINES = 50_000;
 
   /** An invalid line as an object and as JSON, however short it is. */
   private static final long BYTES_PER_FAILURE = 512;
@@ -31,8 +33,10 @@ final class AccountCsvUpload {
     return read(request, reader -> batches(reader, request.memory()));
   }
 
-  static CompletionStage<AccountCsvPreview> preview(AdminRequest request, Directory directory) {
-    return read(request, reader -> AccountCsvPreview.of(reader, request::requireDomain))
+  static CompletionStage<AccountCsvPreview> preview(
+      AdminRequest request, Directory directory, Supplier<DomainSettingsStore> settings) {
+    SimulatedImport simulated = new SimulatedImport(request, directory, settings.get());
+    return read(request, reader -> AccountCsvPreview.of(reader, simulated::add))
         .thenCompose(preview -> preview.withExisting(directory));
   }
 

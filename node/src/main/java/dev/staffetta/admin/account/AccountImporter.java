@@ -146,7 +146,7 @@ public final class AccountImporter {
       return Optional.empty();
     }
     try {
-      ImportedAccount fields = ImportedAccount.of(account, options);
+      ImportedAccount fields = ImportedAccount.of(options.withDefaultScheme(account), options);
       request.requireDomain(fields.id().domain());
       return Optional.of(
           new Entry.Account(
@@ -243,10 +243,7 @@ public final class AccountImporter {
    * taken by an alias is a failure.
    */
   private CompletionStage<Outcome> classifyRefusal(Entry.Account line, Refusal refusal) {
-    boolean isForHash =
-        line.password() instanceof ImportedPassword.Hashed && refusal.code() == Refusal.Code.CANNOT;
-    String reason = refusal.getMessage() + (isForHash ? ImportedPassword.BUT_PLAIN : "");
-    Outcome failed = line.failed(reason);
+    Outcome failed = line.failed(refusal.getMessage());
     return refusal.code() == Refusal.Code.ALREADYEXISTS
         ? directory
             .findAccount(line.account().mailAddress())

@@ -22,6 +22,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DirectoryListing;
 import dev.staffetta.ports.DisplayNames;
+import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Quotas;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import dev.staffetta.ports.groupware.Rooms;
@@ -50,10 +51,11 @@ public final class AccountRoutes implements Routes {
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
           .query(
               Parameter.number("first-line", "The number of the first line in its file"),
-              Parameter.flag("make-domains", "Add missing domains; for operators only"),
+              AccountCsvOptions.MAKE_DOMAINS,
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
-              AccountCsvOptions.INVITE)
+              AccountCsvOptions.INVITE,
+              AccountCsvOptions.DEFAULT_SCHEME)
           .textBody("text/csv")
           .bodyLimit(AccountImporter.MAX_LINES * 4096L)
           .returns(AccountImporter.Result.class);
@@ -68,7 +70,8 @@ public final class AccountRoutes implements Routes {
           .query(
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
-              AccountCsvOptions.INVITE)
+              AccountCsvOptions.INVITE,
+              AccountCsvOptions.DEFAULT_SCHEME)
           .bytesBody(
               "text/csv",
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
@@ -85,9 +88,11 @@ public final class AccountRoutes implements Routes {
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
           .unaudited()
           .query(
+              AccountCsvOptions.MAKE_DOMAINS,
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
-              AccountCsvOptions.INVITE)
+              AccountCsvOptions.INVITE,
+              AccountCsvOptions.DEFAULT_SCHEME)
           .bytesBody(
               "text/csv",
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
@@ -209,7 +214,11 @@ public final class AccountRoutes implements Routes {
             .serve(LIST_ACCOUNTS, AccountId::address),
         Endpoint.of(IMPORT_ACCOUNTS, this::importAccounts),
         Endpoint.of(PARSE_ACCOUNT_CSV, AccountCsvUpload::parse),
-        Endpoint.of(PREVIEW_ACCOUNT_CSV, request -> AccountCsvUpload.preview(request, directory)),
+        Endpoint.of(
+            PREVIEW_ACCOUNT_CSV,
+            request ->
+                AccountCsvUpload.preview(
+                    request, directory, services.supplier(DomainSettingsStore.class))),
         Endpoint.action(ADD_ACCOUNT, this::add),
         Endpoint.action(
             SET_DISPLAY_NAME, (request, body) -> names().set(request.account(), body.required())),
@@ -334,11 +343,8 @@ public final class AccountRoutes implements Routes {
   }
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {
-    boolean createsDomains = request.flag("make-domains");
-    if (createsDomains) {
-      request.requireOperator("add domains");
-    }
-    return new AccountImporter(directory, this::names, createsDomains, request)
+    return new AccountImporter(
+            directory, this::names, AccountCsvOptions.makesDomains(request), request)
         .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
   }
 

@@ -1,7 +1,9 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.account.password.ImportedHashes;
 import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SettingType;
 import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.Quotas;
@@ -33,6 +35,13 @@ record ImportedAccount(
     ImportedPassword password = ImportedPassword.of(field, options.minPasswordLength());
     if (options.refusesCommon() && password instanceof ImportedPassword.Plain plain) {
       NewPasswordCheck.requireUncommon(plain.text(), address);
+    }
+    if (password instanceof ImportedPassword.Hashed hashed) {
+      try {
+        ImportedHashes.require(hashed.hash());
+      } catch (Refusal e) {
+        throw new IllegalArgumentException(e.getMessage() + ImportedPassword.BUT_PLAIN, e);
+      }
     }
     return password;
   }

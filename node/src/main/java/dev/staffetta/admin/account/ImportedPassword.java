@@ -21,10 +21,7 @@ public sealed interface ImportedPassword {
   /** The prefix that marks a plaintext password. */
   String PLAIN = "{PLAIN}";
 
-  /**
-   * Matches a hash that names its scheme. Whether the scheme is supported is checked when the
-   * account is created.
-   */
+  /** Matches a hash that names its scheme, supported or not. */
   Pattern HASHED =
       Pattern.compile("\\{[A-Za-z][A-Za-z0-9.-]*\\}.*|\\$[A-Za-z0-9][A-Za-z0-9_,=-]*\\$.*");
 
@@ -39,6 +36,9 @@ public sealed interface ImportedPassword {
               + "|_[./a-z0-9]{19}|SCRAM-SHA-[0-9]+\\$.*"
               + "|(?:md5|sha1|sha256|sha512|bcrypt|scrypt|argon2|pbkdf2)[a-z0-9_:]*\\$.+\\$.+",
           Pattern.CASE_INSENSITIVE);
+
+  /** Matches a DES crypt(3) hash. Its last character encodes only four bits. */
+  Pattern DES = Pattern.compile("[./0-9A-Za-z]{12}[.26AEIMQUYcgkosw]");
 
   /**
    * Matches the markers that password files use for an account that is locked or has no password.
@@ -60,9 +60,21 @@ public sealed interface ImportedPassword {
               + " {SHA} or {SHA256}, or set a new password"
               + BUT_PLAIN);
     }
+    if (DES.matcher(field).matches()) {
+      throw new IllegalArgumentException(
+          "looks like a DES hash without a scheme; if it is one, write {CRYPT} before it"
+              + BUT_PLAIN);
+    }
     return HASHED.matcher(field).matches()
         ? new Hashed(field)
         : new Plain(PasswordRule.require(field, minLength));
+  }
+
+  /** Prefixes a scheme to a field, unless that names its own or stands for no password. */
+  static String withScheme(String field, String scheme) {
+    return field.isEmpty() || HASHED.matcher(field).matches() || LOCKED.matcher(field).matches()
+        ? field
+        : "{" + scheme + "}" + field;
   }
 
   /** The hint appended to each error message about a hash. */

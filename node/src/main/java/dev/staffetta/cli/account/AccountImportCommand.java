@@ -1,12 +1,17 @@
 package dev.staffetta.cli.account;
 
+import com.google.common.base.Utf8;
 import dev.staffetta.admin.account.AccountBatchReader;
 import dev.staffetta.admin.account.AccountCsvOptions;
 import dev.staffetta.admin.account.AccountCsvPreview;
+import dev.staffetta.admin.account.AccountCsvUpload;
 import dev.staffetta.admin.account.AccountImporter;
+import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.endpoint.CsvLine;
 import dev.staffetta.cli.client.AccountImportUploader;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminCall;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.ExitCodes;
 import dev.staffetta.cli.terminal.ImportFileReader;
@@ -17,16 +22,19 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -81,7 +89,17 @@ final class AccountImportCommand implements Callable<Integer> {
           "Accept lines without a password, or with ****, and print 'address,link' for each. The user chooses a password at the link.")
   private boolean invites;
 
-  @Option(names = "--dry-run", description = "Only show how the file is understood. Needs no node.")
+  @Option(
+      names = "--default-scheme",
+      paramLabel = "SCHEME",
+      description =
+          "The scheme of passwords that name none, such as CRYPT or PLAIN, like Dovecot's default_pass_scheme.")
+  private Optional<String> defaultScheme = Optional.empty();
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Only show what would be imported and refused. Without a node, check only the file.")
   private boolean isDryRun;
 
   @Parameters(paramLabel = "FILE.csv", description = "The CSV file to import.")
@@ -89,7 +107,12 @@ final class AccountImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
-    AccountCsvOptions options = new AccountCsvOptions(minPasswordLength, invites, refusesCommon);
+    AccountCsvOptions options;
+    try {
+      options = new AccountCsvOptions(minPasswordLength, invites, refusesCommon, defaultScheme);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
     try (BufferedReader csv = ImportFileReader.open(file, encoding)) {
       if (encoding.isEmpty()
           && ImportFileReader.encodingOf(file, encoding).equals(CsvEncoding.WINDOWS_1252)) {
@@ -110,14 +133,49 @@ final class AccountImportCommand implements Callable<Integer> {
     return ExitCodes.SUCCESS;
   }
 
-  private void preview(AccountBatchReader batches) throws CommandFailedException {
-    AccountCsvPreview preview = AccountCsvPreview.of(batches, domain -> {});
+  private void preview(AccountBatchReader batches) throws CommandFailedException, IOException {
+    AccountCsvPreview preview =
+        previewAtNode().orElseGet(() -> AccountCsvPreview.of(batches, account -> {}));
     PrintWriter out = spec.commandLine().getOut();
     new TablePrinter(out, List.of("ADDRESS", "NAME", "PASSWORD", "QUOTA"))
         .add(preview.accounts().stream().map(AccountImportCommand::cells).toList());
     out.println(QuantityFormat.count(preview.valid(), "valid line"));
     preview.failures().forEach(this::printFailure);
-    finish(batches, preview.valid(), preview.invalid());
+    finish(preview.unknownColumns(), preview.valid(), preview.invalid());
+  }
+
+  /** Only a node knows the domains, their aliases and their limits. */
+  private Optional<AccountCsvPreview> previewAtNode() throws CommandFailedException, IOException {
+    String csv;
+    try (BufferedReader lines = ImportFileReader.open(file, encoding)) {
+      csv = lines.lines().limit(AccountCsvUpload.MAX_LINES + 1).collect(Collectors.joining("\n"));
+    }
+    if (csv.lines().count() > AccountCsvUpload.MAX_LINES
+        || Utf8.encodedLength(csv) > AccountCsvUpload.MAX_SIZE_IN_BYTES) {
+      return skipNode("the file has more than 50,000 lines or 4 MiB");
+    }
+    AdminClient client;
+    try {
+      client = api.client();
+    } catch (CommandFailedException e) {
+      return skipNode(e.getMessage());
+    }
+    AdminCall<AccountCsvPreview> call =
+        client
+            .request(AccountRoutes.PREVIEW_ACCOUNT_CSV, BodyPublishers.ofString(csv))
+            .query("make-domains", makesDomains)
+            .query("min-password-length", minPasswordLength)
+            .query("refuse-common-passwords", refusesCommon)
+            .query("invite", invites);
+    return Optional.of(
+        defaultScheme.map(scheme -> call.query("default-scheme", scheme)).orElse(call).send());
+  }
+
+  private Optional<AccountCsvPreview> skipNode(String reason) {
+    spec.commandLine()
+        .getErr()
+        .println("warning: domains, aliases and limits are not checked: " + reason);
+    return Optional.empty();
   }
 
   private static List<String> cells(AccountCsvPreview.PreviewedAccount account) {
@@ -157,18 +215,18 @@ final class AccountImportCommand implements Callable<Integer> {
               + " already existed, left unchanged except for missing names"
               + (invites ? "; " + AccountImportUploader.LINK_HINT : ""));
     }
-    finish(batches, uploader.added() + uploader.present(), uploader.failed());
+    finish(batches.unknownColumns(), uploader.added() + uploader.present(), uploader.failed());
   }
 
-  private void finish(AccountBatchReader batches, long valid, long failed)
+  private void finish(List<String> unknownColumns, long valid, long failed)
       throws CommandFailedException {
-    if (!batches.unknownColumns().isEmpty()) {
+    if (!unknownColumns.isEmpty()) {
       spec.commandLine()
           .getErr()
           .println(
               file
                   + ": warning: unknown columns are ignored: "
-                  + String.join(", ", batches.unknownColumns()));
+                  + String.join(", ", unknownColumns));
     }
     if (failed > 0) {
       throw new CommandFailedException(

@@ -135,7 +135,7 @@ class AccountCsvParserTest {
             long enough;;A@example.com
             1;;b@example.com
             {PLAIN}short;;c@example.com
-            $1$a$b;;d@example.com
+            {CRYPT}abJnggxhB/yWI;;d@example.com
             """;
     AccountBatchReader batches =
         new AccountBatchReader(file.lines().iterator(), new AccountCsvOptions(8, false));
@@ -146,7 +146,7 @@ class AccountCsvParserTest {
         .isEqualTo(
             new AccountBatchReader.Batch(
                 101,
-                "\n\n\n\n\"d@example.com\",\"$1$a$b\"",
+                "\n\n\n\n\"d@example.com\",\"{CRYPT}abJnggxhB/yWI\"",
                 List.of(
                     new AccountImporter.Failure(102, "A@example.com", "duplicate of line 100"),
                     new AccountImporter.Failure(103, "b@example.com", tooShort),

@@ -74,6 +74,61 @@ class AccountProfileTest {
   }
 
   @Test
+  void aDryRunRefusesTheLinesThatTheImportRefuses() throws IOException {
+    NODE.tenant("dry.example", "old");
+    NODE.tenant("full.example", "old");
+    run("alias", "add", "info@dry.example", "old@dry.example");
+    run("domain", "set", "full.example", "max-accounts=1");
+    run("domain", "alias", "add", "other-name.example", "dry.example");
+    Path csv =
+        Files.writeString(
+            files.resolve("dry.csv"),
+            """
+            good@dry.example,a password
+            old@full.example,a password
+            cram@dry.example,{CRAM-MD5}e02d374fde0dc75a17a557039a3a5338c7743304777dccd376f332bee68d2cf6
+            cut@dry.example,$6$salt$tooshort
+            info@dry.example,a password
+            new@full.example,a password
+            a@missing.example,a password
+            a@other-name.example,a password
+            """);
+
+    CommandRun dry = CommandRun.of(NODE.node(), "account", "import", "--dry-run", csv);
+    CommandRun withDomains =
+        CommandRun.of(NODE.node(), "account", "import", "--dry-run", "--make-domains", csv);
+    CommandRun real = CommandRun.of(NODE.node(), "account", "import", csv);
+
+    assertThat(dry.err()).contains("6 lines").isEqualTo(real.err());
+    assertThat(withDomains.err()).contains("5 lines").doesNotContain("missing.example");
+  }
+
+  @Test
+  void aBareDesHashNeedsItsScheme() throws Exception {
+    NODE.tenant("des.example");
+    String hash = "abJnggxhB/yWI";
+    Path csv = Files.writeString(files.resolve("des.csv"), "a@des.example," + hash);
+    Path yaml =
+        Files.writeString(
+            files.resolve("des.yaml"),
+            "domains: {des.example: {accounts: {b: {password: " + hash + "}}}}");
+
+    assertThat(CommandRun.of(NODE.node(), "account", "import", csv).err()).contains("{CRYPT}");
+    assertThat(CommandRun.of(NODE.node(), "apply", yaml).err()).contains("{CRYPT}");
+    assertThat(run("account", "import", "--dry-run", "--default-scheme", "crypt", csv))
+        .contains("hash");
+    run("account", "import", "--default-scheme", "crypt", csv);
+    assertThat(NODE.web().as("a@des.example", "password").jmap(NO_CALLS).statusCode())
+        .isEqualTo(200);
+
+    Files.writeString(csv, "c@des.example," + hash + "\nlocked@des.example,*");
+    assertThat(
+            CommandRun.of(NODE.node(), "account", "import", "--default-scheme", "PLAIN", csv).err())
+        .contains("locked in its old table");
+    assertThat(NODE.web().as("c@des.example", hash).jmap(NO_CALLS).statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void anImportCompletesAnAccountThatWasOnlyListed() throws Exception {
     NODE.tenant("listed.example");
     String address = "half@listed.example";
