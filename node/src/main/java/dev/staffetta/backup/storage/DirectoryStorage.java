@@ -7,12 +7,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -181,15 +184,30 @@ final class DirectoryStorage implements ObjectStorage {
     return new BackupException("cannot write to " + root + ": " + reason + advice, cause);
   }
 
-  private static Path createDirectory(Path directory) throws IOException {
+  private Path createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       createDirectory(directory.getParent());
       Files.createDirectories(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      if (directory.getParent().startsWith(root)) {
+        giveToOwnerOf(directory.getParent(), directory);
+      }
       sync(directory.getParent());
     }
     return directory;
+  }
+
+  /** What root writes into a user's destination must stay readable for that user's nodes. */
+  private static void giveToOwnerOf(Path directory, Path created) throws IOException {
+    UserPrincipal owner = Files.getOwner(directory);
+    PosixFileAttributeView view =
+        Files.getFileAttributeView(
+            created, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    UserPrincipal creator = view.getOwner();
+    if (creator.getName().equals("root") && !creator.equals(owner)) {
+      view.setOwner(owner);
+    }
   }
 
   private static void sync(Path directory) throws IOException {
@@ -225,6 +243,7 @@ final class DirectoryStorage implements ObjectStorage {
       try {
         channel.force(true);
         createDirectory(target.getParent());
+        giveToOwnerOf(target.getParent(), temporaryFile);
         Files.move(temporaryFile, target, StandardCopyOption.ATOMIC_MOVE);
         sync(target.getParent());
       } catch (IOException e) {
