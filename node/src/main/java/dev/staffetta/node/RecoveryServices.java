@@ -61,7 +61,7 @@ final class RecoveryServices {
   private static StatusWarning warning(String node, String directory) {
     return new StatusWarning(
         "replicas-set-aside",
-        "%s keeps replicas from before a recovery in %s; delete them when nobody misses mail"
+        "%s keeps replicas from before a recovery in %s; delete them when 'staffetta status' there shows no pending redelivery, and nobody misses mail"
             .formatted(node, directory));
   }
 }

@@ -1,5 +1,7 @@
 package dev.staffetta.node;
 
+import dev.staffetta.admin.cluster.StatusWarning;
+import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.backup.worker.NodeDestination;
 import dev.staffetta.standby.SiteRole;
 import dev.staffetta.standby.repair.RepairContext;
@@ -7,8 +9,11 @@ import dev.staffetta.standby.repair.RepairJob;
 import dev.staffetta.standby.rescue.KeptMail;
 import dev.staffetta.standby.rescue.MailRescue;
 import dev.staffetta.standby.rescue.RescueImporter;
+import dev.staffetta.standby.rescue.SetAsideRescueJob;
 import dev.staffetta.standby.rescue.StoppedSiteRescue;
 import dev.staffetta.system.MailSystem;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** Starts the repair of a point, and the side of a rescue that the site's role has. */
@@ -21,6 +26,7 @@ final class RepairServices {
     node.mail().ifPresent(mail -> startRepair(node, mail, destination, role == SiteRole.DRILL));
     if (role == SiteRole.PRIMARY) {
       startImport(node, node.mail().orElseThrow(), destination);
+      startRedelivery(node, node.mail().orElseThrow());
     } else if (role == SiteRole.STOPPED) {
       StoppedSiteRescue rescue =
           StoppedSiteRescue.start(node.store(), node.site().state().term(), destination);
@@ -57,5 +63,24 @@ final class RepairServices {
             node.system().dispatchers().lookup(DispatcherSelector.blocking()));
     node.steps().addClosing("rescued mail", kept::close);
     node.services().bind(KeptMail.class, kept);
+  }
+
+  private static void startRedelivery(RoleServices node, MailSystem mail) {
+    SetAsideRescueJob job = new SetAsideRescueJob(node.store(), mail);
+    node.steps().addClosing("redelivery from set-aside replicas", job::close);
+    node.services()
+        .supplier(StatusWarnings.class)
+        .get()
+        .add(
+            () ->
+                CompletableFuture.completedStage(
+                    job.pending().stream().map(RepairServices::redeliveryWarning).toList()));
+  }
+
+  private static StatusWarning redeliveryWarning(Path replica) {
+    return new StatusWarning(
+        "redelivery-pending",
+        "%s may have mail that is not redelivered yet; do not delete it, and see this node's log"
+            .formatted(replica));
   }
 }

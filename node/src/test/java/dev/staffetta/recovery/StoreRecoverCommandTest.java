@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +202,52 @@ class StoreRecoverCommandTest {
           .untilAsserted(() -> assertThat(run("node", "list")).containsPattern("node2 +up"));
       assertThat(run("status")).contains("node2 keeps replicas from before a recovery");
     }
+  }
+
+  @Test
+  @Tag("cluster")
+  @Tag("release")
+  void mailThatLostNodesAcceptAfterARecoveryIsRedelivered() throws Exception {
+    try (TestCluster cluster = TestCluster.start(data, 3, SETTINGS)) {
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
+      TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
+      addAccounts(cluster.node(1));
+      deliver(cluster.node(1), VICTIM, "purged");
+      cluster.stop(2);
+      cluster.stop(3);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> run("store", "recover", "--dry-run").contains("from a replica: 0, 1, 2"));
+      assertThat(run("store", "recover", "--yes")).startsWith("0:");
+      try (ImapClient imap = login(cluster.node(1), VICTIM)) {
+        for (String command : List.of("SELECT INBOX", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE")) {
+          imap.ok(command);
+        }
+      }
+      assertThat(run("account", "purge", VICTIM, "--yes")).startsWith("0:");
+      deliver(cluster.node(1), VICTIM, "recovered");
+      cluster.stop(1);
+
+      cluster.start(2, 3);
+      deliver(cluster.node(2), VICTIM, "stray");
+      cluster.stop(2);
+      cluster.stop(3);
+      cluster.start(1, 2, 3);
+
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(() -> assertThat(subjects(cluster.node(1), VICTIM)).contains("stray"));
+      await().atMost(TIMEOUT).until(() -> countRedeliveredReplicas() == 6);
+      assertThat(subjects(cluster.node(1), VICTIM)).containsExactly("recovered", "stray");
+    }
+  }
+
+  private long countRedeliveredReplicas() {
+    return Stream.of("node2", "node3")
+        .flatMap(node -> Stream.of(data.resolve(node + "/store/set-aside").toFile().listFiles()))
+        .filter(replica -> Files.exists(replica.toPath().resolve("redelivered")))
+        .count();
   }
 
   private void deleteReplica(int partition) throws IOException {

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
@@ -65,6 +67,18 @@ public record PartitionRecoveries(StoreIdentity identity, List<PartitionRecovery
   /** The current Raft group of a partition. */
   public RaftGroupId group(int partition) {
     return latest(partition).map(this::group).orElseGet(() -> identity.group(partition));
+  }
+
+  /** The recoveries by the Raft groups that they have replaced. */
+  public Map<RaftGroupId, PartitionRecovery> byReplacedGroup() {
+    Map<Integer, RaftGroupId> current = new HashMap<>();
+    Map<RaftGroupId, PartitionRecovery> replaced = new HashMap<>();
+    for (PartitionRecovery recovery : all) {
+      int partition = recovery.partition();
+      replaced.put(current.getOrDefault(partition, identity.group(partition)), recovery);
+      current.put(partition, group(recovery));
+    }
+    return replaced;
   }
 
   /** All Raft groups that a partition has had, oldest first. */

@@ -9,6 +9,8 @@ import dev.staffetta.store.keys.PartitionLayout;
 import dev.staffetta.store.log.OpenReplica;
 import dev.staffetta.store.log.SplitEntry;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,26 @@ public final class ReplicaReplacer {
   /** The directories, with the recoveries that this node has carried out. */
   public GroupDirectories directories() {
     return directories.get();
+  }
+
+  /** The replicas whose mail from after their recovery has not been redelivered yet. Blocks. */
+  public List<SetAsideReplica> awaitingRedelivery() throws IOException {
+    GroupDirectories known = directories();
+    List<SetAsideReplica> replicas = new ArrayList<>();
+    for (Path kept : known.setAsideReplicas()) {
+      known
+          .recoveries()
+          .byReplacedGroup()
+          .forEach(
+              (group, recovery) ->
+                  replicas.add(
+                      new SetAsideReplica(
+                          kept,
+                          group.getUuid().toString(),
+                          recovery,
+                          groups.partitions().get(0).options())));
+    }
+    return replicas.stream().filter(SetAsideReplica::awaitsRedelivery).toList();
   }
 
   /** Carries out recoveries; those that are known are ignored. */

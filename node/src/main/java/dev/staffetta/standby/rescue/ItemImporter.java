@@ -27,12 +27,14 @@ import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.system.MailSystem;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Adds one rescued item to a folder, a collection or a queue. Safe to repeat. Blocks. */
-record ItemImporter(Store store, MailSystem mail, RescueObjects objects) {
+record ItemImporter(Store store, MailSystem mail, Function<RescuedItem, Iterator<byte[]>> bytes) {
   /** Mail that should have left longer ago is sent only if the operator says so. */
   private static final Duration MAX_DELAY = Duration.ofDays(5);
 
@@ -103,7 +105,7 @@ record ItemImporter(Store store, MailSystem mail, RescueObjects objects) {
     return Protos.parse(
         RestorePage.parser(),
         ByteString.copyFrom(
-            Lists.newArrayList(Iterators.transform(objects.bytes(item), ByteString::copyFrom))));
+            Lists.newArrayList(Iterators.transform(bytes.apply(item), ByteString::copyFrom))));
   }
 
   private Optional<String> reasonToKeep(RescuedItem item) {
@@ -175,7 +177,7 @@ record ItemImporter(Store store, MailSystem mail, RescueObjects objects) {
     adder()
         .withMessage(
             content,
-            objects.bytes(item),
+            bytes.apply(item),
             message ->
                 await(
                     mail.plainMailboxes()
@@ -214,7 +216,7 @@ record ItemImporter(Store store, MailSystem mail, RescueObjects objects) {
     adder()
         .withMessage(
             Protos.contentId(item.getContent()),
-            objects.bytes(item),
+            bytes.apply(item),
             message -> await(mail.contents().keep(account, message)));
     await(ScheduledSubmissions.add(mail.accountData(), account, item.getSubmission()));
     return Outcome.QUEUED;
@@ -227,7 +229,7 @@ record ItemImporter(Store store, MailSystem mail, RescueObjects objects) {
     adder()
         .withMessage(
             queued.content(),
-            objects.bytes(item),
+            bytes.apply(item),
             message ->
                 await(
                     mail.relayQueues()

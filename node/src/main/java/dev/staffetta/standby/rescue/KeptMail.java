@@ -87,7 +87,10 @@ public final class KeptMail implements AutoCloseable {
         (objects, item) ->
             item.getKind() == RescuedItem.Kind.COLLECTION
                 ? Iterators.transform(
-                    new ItemImporter(store, mail, objects).pageOf(item).getBodiesList().iterator(),
+                    new ItemImporter(store, mail, objects::bytes)
+                        .pageOf(item)
+                        .getBodiesList()
+                        .iterator(),
                     ByteString::toByteArray)
                 : objects.bytes(item));
   }
@@ -106,7 +109,7 @@ public final class KeptMail implements AutoCloseable {
               }
               Optional<AccountId> account =
                   target.map(address -> await(mail.directory().requireAccount(address)));
-              return new ItemImporter(store, mail, objects).importAsAsked(item, account);
+              return new ItemImporter(store, mail, objects::bytes).importAsAsked(item, account);
             })
         .thenCompose(outcome -> remove(id, outcome));
   }

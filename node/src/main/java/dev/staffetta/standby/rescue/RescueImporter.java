@@ -297,7 +297,7 @@ public final class RescueImporter implements AutoCloseable {
   /** The messages of one account keep their order. */
   private Map<String, ItemImporter.Outcome> importItems(
       RescueObjects objects, RescueBatch batch, boolean keepsFailures) {
-    ItemImporter importer = new ItemImporter(store, mail, objects);
+    ItemImporter importer = new ItemImporter(store, mail, objects::bytes);
     Map<String, ItemImporter.Outcome> outcomes = new ConcurrentHashMap<>();
     Consumer<RescuedItem> importOne =
         item -> {

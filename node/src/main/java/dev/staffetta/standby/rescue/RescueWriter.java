@@ -78,25 +78,10 @@ final class RescueWriter {
   private record Owner(
       AccountId id, SavedAccount now, Optional<SavedAccount> before, boolean isRemoved) {
     RescuedItem.Builder item(RescuedItem.Kind kind, ContentId itemId) {
-      AccountOrigin.Builder origin =
-          AccountOrigin.newBuilder().setKey(id.key()).setAddress(id.address());
-      before.ifPresent(
-          saved ->
-              origin
-                  .setInboxUidValidity(saved.inboxUidValidity())
-                  .addLineage(id.key() + " " + saved.inboxUidValidity())
-                  .addAllMailboxes(
-                      saved.folders().folders().values().stream()
-                          .flatMap(folder -> folder.mailbox().stream())
-                          .map(MailboxId::number)
-                          .filter(number -> number != MailboxId.INBOX)
-                          .sorted()
-                          .limit(MAX_MAILBOXES)
-                          .toList()));
       return RescuedItem.newBuilder()
           .setId(itemId.toString())
           .setKind(kind)
-          .setAccount(origin)
+          .setAccount(originOf(id, before))
           .setIsOfNewAccount(before.isEmpty())
           .setIsOfRemovedAccount(isRemoved);
     }
@@ -115,6 +100,26 @@ final class RescueWriter {
     this.isOwn = isOwn;
     this.out = out;
     this.lost = new LostChanges(point, now, out::add);
+  }
+
+  /** What identifies an account, given the state that both sides know it in. */
+  static AccountOrigin originOf(AccountId id, Optional<SavedAccount> shared) {
+    AccountOrigin.Builder origin =
+        AccountOrigin.newBuilder().setKey(id.key()).setAddress(id.address());
+    shared.ifPresent(
+        saved ->
+            origin
+                .setInboxUidValidity(saved.inboxUidValidity())
+                .addLineage(id.key() + " " + saved.inboxUidValidity())
+                .addAllMailboxes(
+                    saved.folders().folders().values().stream()
+                        .flatMap(folder -> folder.mailbox().stream())
+                        .map(MailboxId::number)
+                        .filter(number -> number != MailboxId.INBOX)
+                        .sorted()
+                        .limit(MAX_MAILBOXES)
+                        .toList()));
+    return origin.build();
   }
 
   void run() {

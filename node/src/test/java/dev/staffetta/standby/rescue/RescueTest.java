@@ -435,7 +435,7 @@ class RescueTest {
 
   /** As an importer does that dies before it counts. A user then files and deletes messages. */
   private void importWithoutCounting(RescueObjects objects) {
-    ItemImporter importer = new ItemImporter(promoted.store, promoted.mail, objects);
+    ItemImporter importer = new ItemImporter(promoted.store, promoted.mail, objects::bytes);
     for (int partition = 0; partition < MailSite.PARTITIONS; partition++) {
       objects
           .batch(partition, 0)
