@@ -81,7 +81,10 @@ final class RoomsAndBusyTimeTest {
   @ParameterizedTest
   @CsvSource({
     "'', ;VALUE=DATE:20300305, ;TZID=America/Los_Angeles:20300305T163000, DECLINED",
-    "'', ;VALUE=DATE:20300305, ;TZID=America/Los_Angeles:20300304T163000, ACCEPTED",
+    // The room may be in Rome, where this is on 5 March.
+    "'', ;VALUE=DATE:20300305, ;TZID=America/Los_Angeles:20300304T163000, DECLINED",
+    "'', :20300305T090000, ;TZID=America/New_York:20300305T030000, DECLINED",
+    "'', ;VALUE=DATE:20300305, ;TZID=Europe/Rome:20300306T140000, ACCEPTED",
     "'', ;VALUE=DATE:20300305, ;TZID=Asia/Tokyo:20300305T070000, DECLINED",
     "'', ;VALUE=DATE:20300305, :20300306T003000Z, DECLINED",
     "'', ;VALUE=DATE:20300305, :20300306T120000Z, ACCEPTED",

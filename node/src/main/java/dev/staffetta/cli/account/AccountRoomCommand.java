@@ -68,7 +68,7 @@ final class AccountRoomCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              "Set its time zone with 'on --time-zone ZONE', so that all-day bookings are compared correctly.");
+              "Set its time zone with 'on --time-zone ZONE', or an all-day booking also blocks parts of the days around it.");
     }
     return ExitCodes.SUCCESS;
   }

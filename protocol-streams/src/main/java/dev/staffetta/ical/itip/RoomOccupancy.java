@@ -5,7 +5,6 @@ import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.staffetta.ical.CalendarObject;
 import dev.staffetta.ical.Instance;
-import dev.staffetta.ical.TimeZones;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,8 +14,8 @@ import java.util.Optional;
 /**
  * The times at which a room is taken. Not thread-safe.
  *
- * <p>In a room without a time zone, all-day and floating bookings have only local times. These are
- * compared with another booking's times in its own zone or, if it names none, in every zone.
+ * <p>In a room without a time zone, all-day and floating bookings have only local times. The room
+ * may be anywhere, so they conflict with a fixed time if the two would overlap in any zone.
  */
 public final class RoomOccupancy {
   static final Duration MAX_AHEAD_OF_UTC = Duration.ofHours(14);
@@ -27,7 +26,6 @@ public final class RoomOccupancy {
 
   // Local times, written as if they were UTC.
   private final RangeSet<Instant> floating = TreeRangeSet.create();
-  private final RangeSet<Instant> fixedAsLocal = TreeRangeSet.create();
 
   public RoomOccupancy(Optional<ZoneId> roomZone) {
     this.roomZone = roomZone;
@@ -43,14 +41,15 @@ public final class RoomOccupancy {
       floating.add(times(instance));
     } else {
       fixed.add(times(instance));
-      fixedAsLocal.add(localTimes(instance));
     }
   }
 
   boolean overlaps(CalendarObject event, Instance instance) {
     return isFloating(event, instance)
-        ? floating.intersects(times(instance)) || fixedAsLocal.intersects(times(instance))
-        : fixed.intersects(times(instance)) || floating.intersects(localTimes(instance));
+        ? floating.intersects(times(instance))
+            || fixed.intersects(widened(instance, MAX_AHEAD_OF_UTC, MAX_BEHIND_UTC))
+        : fixed.intersects(times(instance))
+            || floating.intersects(widened(instance, MAX_BEHIND_UTC, MAX_AHEAD_OF_UTC));
   }
 
   boolean hasEnded(CalendarObject event, Instance instance, Instant now) {
@@ -75,23 +74,7 @@ public final class RoomOccupancy {
     return Range.closedOpen(instance.start(), instance.end());
   }
 
-  private static Range<Instant> localTimes(Instance instance) {
-    Instant start = instance.start();
-    Instant end = instance.end();
-    Optional<ZoneId> zone =
-        instance
-            .component()
-            .time("DTSTART")
-            .filter(time -> !time.tzid().isEmpty())
-            .flatMap(time -> TimeZones.find(time.tzid()))
-            .filter(named -> !named.normalized().equals(ZoneOffset.UTC));
-    if (zone.isEmpty()) {
-      return Range.closedOpen(start.minus(MAX_BEHIND_UTC), end.plus(MAX_AHEAD_OF_UTC));
-    }
-    // The offsets differ if the clocks change during the booking.
-    int first = zone.get().getRules().getOffset(start).getTotalSeconds();
-    int last = zone.get().getRules().getOffset(end).getTotalSeconds();
-    return Range.closedOpen(
-        start.plusSeconds(Math.min(first, last)), end.plusSeconds(Math.max(first, last)));
+  private static Range<Instant> widened(Instance instance, Duration before, Duration after) {
+    return Range.closedOpen(instance.start().minus(before), instance.end().plus(after));
   }
 }
