@@ -405,6 +405,16 @@ export const t = texts({
     es: 'Directorio de personas del dominio',
     pt: 'Diretório de pessoas do domínio',
   },
+  'expand-lists': {
+    en: 'Show the members of lists invited to meetings',
+    it: 'Mostra i membri delle liste invitate alle riunioni',
+    he: 'הצגת חברי הרשימות שהוזמנו לפגישות',
+    ar: 'إظهار أعضاء القوائم المدعوة إلى الاجتماعات',
+    de: 'Mitglieder eingeladener Listen in Besprechungen anzeigen',
+    fr: 'Afficher les membres des listes invitées aux réunions',
+    es: 'Mostrar los miembros de las listas invitadas a reuniones',
+    pt: 'Mostrar os membros das listas convidadas para reuniões',
+  },
   'password-recovery': {
     en: 'Users can reset a forgotten password',
     it: 'Gli utenti possono reimpostare una password dimenticata',

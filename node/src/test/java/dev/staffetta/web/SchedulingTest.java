@@ -283,6 +283,7 @@ final class SchedulingTest {
     run("alias set closed@example.com --post members");
     run("alias add mixed@example.com first@example.com guest@peer.example");
 
+    run("domain set example.com expand-lists=on");
     save(host, "crew", "crew@example.com");
     awaitOutgoing(host);
     assertThat(event(host, "crew")).contains(":mailto:first@", ":mailto:second@");
@@ -304,7 +305,7 @@ final class SchedulingTest {
       save(host, "unrelated", "crew@example.com");
       assertThat(event(host, "unrelated")).doesNotContain("first@");
     } finally {
-      run("domain set example.com directory=on");
+      run("domain set example.com directory=on expand-lists=off");
     }
   }
 

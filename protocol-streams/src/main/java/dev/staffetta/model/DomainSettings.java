@@ -271,6 +271,13 @@ public record DomainSettings(Map<String, String> values) {
           DOMAIN_ADMIN,
           "Whether users can list the names and addresses of the domain's accounts, aliases and lists. Default: on.");
 
+  public static final DomainSetting<String> EXPAND_LISTS =
+      define(
+          "expand-lists",
+          SettingType.choice("on", "off"),
+          DOMAIN_ADMIN,
+          "Whether inviting an alias or list to a meeting puts its members on the guest list, where all guests see them. Default: off.");
+
   public static final DomainSetting<String> PASSWORD_RECOVERY =
       define(
           "password-recovery",
@@ -485,6 +492,10 @@ public record DomainSettings(Map<String, String> values) {
 
   public boolean hasDirectory() {
     return isOn(DIRECTORY);
+  }
+
+  public boolean expandsLists() {
+    return hasDirectory() && get(EXPAND_LISTS).equals(Optional.of("on"));
   }
 
   /** The settings that operators and administrators see, in display order. */

@@ -34,6 +34,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
   private static final ImmutableMap<DomainSetting<?>, Feature> GATED_SETTINGS =
       ImmutableMap.<DomainSetting<?>, Feature>builder()
           .put(DomainSettings.LANGUAGE, Feature.LANGUAGES)
+          .put(DomainSettings.EXPAND_LISTS, Feature.GROUPWARE_DEFAULTS)
           .put(DomainSettings.TWO_FACTOR, Feature.SIGN_IN_SECURITY)
           .put(DomainSettings.TWO_FACTOR_GRACE, Feature.SIGN_IN_SECURITY)
           .put(DomainSettings.SPAM_THRESHOLD, Feature.SPAM_PROTECTION)

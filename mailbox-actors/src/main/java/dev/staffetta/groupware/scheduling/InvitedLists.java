@@ -36,7 +36,7 @@ record InvitedLists(CalendarUsers users, AccountId owner) {
         .thenCompose(
             domain ->
                 listsAmong(
-                    domain.hasDirectory() && user.domain().equals(owner.domain())
+                    domain.expandsLists() && user.domain().equals(owner.domain())
                         ? candidates
                         : List.of(),
                     domain))

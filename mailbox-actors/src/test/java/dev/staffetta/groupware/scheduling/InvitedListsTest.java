@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.staffetta.ical.Property;
 import dev.staffetta.ical.itip.ListAttendees;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.session.SmtpFixture;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +34,17 @@ final class InvitedListsTest {
   @BeforeEach
   void addTheList() {
     join(server.mail.directory().addAlias(SmtpFixture.address(TEAM), List.of(bob.mailAddress())));
+    server.settings = DomainSettings.NONE.with(Map.of("expand-lists", "on"));
     setMembers(alice, bob, carol);
+  }
+
+  @Test
+  void byDefaultTheMembersStayHiddenAndGetTheListsMail() {
+    server.settings = DomainSettings.NONE;
+    server.save(alice, event("a", alice, TEAM));
+
+    assertThat(server.copy(alice, "a")).doesNotContain(bob.address(), carol.address());
+    assertThat(server.mailTo(TEAM)).hasSize(1);
   }
 
   @Test

@@ -223,6 +223,8 @@ class CalendarPageTest {
                 Stream.of(member, PAGES.account("ugo"))
                     .map(each -> new AccountId(each).mailAddress())
                     .toList()));
+    TestNode.await(
+        PAGES.node(1).mail().domainSettings().change("example.com", Map.of("expand-lists", "on")));
     openWeek(PAGES.account("convener"));
     createElsewhere("First", "2047-03-05T08:00", "2047-03-05T09:00");
     browser.see(".event", "First");
