@@ -6,7 +6,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
@@ -16,11 +18,13 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.GroupwareLimits;
 import dev.staffetta.ports.groupware.VisibleCollection;
 import dev.staffetta.vcard.ContactSummary;
+import dev.staffetta.vcard.ContactSummary.Field;
 import dev.staffetta.vcard.InlineMedia;
 import dev.staffetta.vcard.SearchText;
 import dev.staffetta.vcard.VCard;
 import dev.staffetta.vcard.VCardFile;
 import dev.staffetta.vcard.VCardProperty;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +32,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Adds the cards of a vCard file to an address book, and never replaces one. A card without a UID
- * gets one from its content, so an import can be repeated. Used by one step at a time.
+ * gets one from its content, so an import can be repeated; if that content has changed since, its
+ * name and an address or number identify it. Used by one step at a time.
  */
 public final class ContactImport {
   private static final int MAX_CARDS = 2500;
@@ -46,10 +52,20 @@ public final class ContactImport {
   /** These differ between two exports of the same card. */
   private static final Set<String> VOLATILE = Set.of("REV", "PRODID", "UID", "VERSION");
 
+  /** A name-based UUID, as {@link #contentOf} makes. */
+  private static final Pattern CONTENT_UID =
+      Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-3[0-9a-f-]{21}");
+
+  private static final int MIN_PHONE_DIGITS = 5;
+
   private final ContactAccount account;
   private final long book;
   private final CardWriter writer;
   private final Map<String, ContactRow> existingByUid = new HashMap<>();
+
+  /** The contacts that came without a UID, by their folded names. */
+  private final ListMultimap<String, ContactRow> importedByName = ArrayListMultimap.create();
+
   private final Map<String, UUID> contentByUid = new HashMap<>();
   private final ArrayNode problems = JmapJson.array();
   private int created;
@@ -63,6 +79,9 @@ public final class ContactImport {
         row ->
             existingByUid.merge(
                 row.uid(), row, (first, second) -> first.book() == book ? first : second));
+    existing.stream()
+        .filter(row -> CONTENT_UID.matcher(row.uid()).matches())
+        .forEach(row -> importedByName.put(row.sortName(), row));
   }
 
   /** The memory to import a file: its bytes, and the work on one card at a time. */
@@ -128,12 +147,33 @@ public final class ContactImport {
                               .map(ContactImport::contentOf)
                               .equals(Optional.of(content))));
     }
+    if (card.uid().isEmpty() && wasImported(ContactSummary.of(card))) {
+      return completedFuture(skip(false));
+    }
     UUID earlier = contentByUid.putIfAbsent(uid, content);
     return completedFuture(
         earlier != null
             ? skip(earlier.equals(content))
             : new CardChange(
                 List.of(CardChange.create(book, completed(card, uid))), written -> created++));
+  }
+
+  private boolean wasImported(ContactSummary card) {
+    Set<String> ours = identifiers(ContactRow.fold(card.text(Field.EMAIL)), card.text(Field.PHONE));
+    return importedByName.get(ContactRow.fold(card.displayName())).stream()
+        .map(row -> identifiers(row.field(Field.EMAIL), row.field(Field.PHONE)))
+        .anyMatch(theirs -> !Collections.disjoint(theirs, ours));
+  }
+
+  /** The addresses and numbers among lines that also have their labels. */
+  private static Set<String> identifiers(String emails, String phones) {
+    return Stream.concat(
+            emails.lines().filter(line -> line.contains("@")),
+            phones
+                .lines()
+                .map(ContactRow.DIGIT::retainFrom)
+                .filter(digits -> digits.length() >= MIN_PHONE_DIGITS))
+        .collect(Collectors.toSet());
   }
 
   private CardChange skip(boolean isSame) {

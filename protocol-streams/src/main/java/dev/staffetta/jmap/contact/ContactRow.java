@@ -103,7 +103,7 @@ record ContactRow(
     return size;
   }
 
-  private static String fold(String value) {
+  static String fold(String value) {
     return SearchText.fold(Ascii.truncate(value, MAX_FIELD_LENGTH, ""));
   }
 

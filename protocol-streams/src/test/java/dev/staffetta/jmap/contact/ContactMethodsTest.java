@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +48,21 @@ class ContactMethodsTest {
         createBook());
     assertThat(importCards(SampleCards.APPLE).findValuesAsText("type"))
         .containsExactly("inOtherAddressBook");
+  }
+
+  @Test
+  void aRowThatHasChangedSinceItsImportMakesNoSecondContact() {
+    Function<String, String> card =
+        lines -> "BEGIN:VCARD\nVERSION:3.0\nFN:Zoë Rossi\n" + lines + "\nEND:VCARD\n";
+    importCards(card.apply("EMAIL:zoe@a.example\nTEL:+39 340 5550101"));
+
+    for (String changed :
+        List.of("EMAIL:Zoe@a.example\nTEL:555 0199", "EMAIL:new@a.example\nTEL:+39-340-5550101")) {
+      assertThat(importCards(card.apply(changed)).findValuesAsText("type"))
+          .as(changed)
+          .containsExactly("alreadyExists");
+    }
+    assertThat(importCards(card.apply("EMAIL:namesake@a.example")).get("created").asInt()).isOne();
   }
 
   @Test
