@@ -205,12 +205,12 @@ class GroupwareLifecycleTest {
   @Order(8)
   void theQuotasOfTheAccountAndOfTheDomainApply() {
     join(node.directory().setQuota(user.id(), OptionalLong.of(LARGE_CARD.length())));
-    user.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "more", CARD));
+    user.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "more", LARGE_CARD));
     join(node.directory().setQuota(user.id(), OptionalLong.empty()));
     user.write(put(BOOK, "more", CARD));
 
     run("domain", "set", TestNode.DOMAIN, "max-storage=1M");
-    user.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "yet more", CARD));
+    user.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "yet more", LARGE_CARD));
   }
 
   private static void assertHasSamples(TestNode holder, AccountId id) {

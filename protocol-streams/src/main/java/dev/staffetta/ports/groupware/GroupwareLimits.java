@@ -31,10 +31,10 @@ public final class GroupwareLimits {
   public static final int PENDING_OUTGOING_RECORDS = 10_000;
   public static final int SLICE_OBJECTS = 1000;
 
-  /** How far edits of existing contacts and events may exceed a quota. */
+  /** How far small new or edited contacts and events may exceed a quota. */
   public static final int QUOTA_ALLOWANCE_BYTES = 1 << 20;
 
-  /** What one such edit may add. */
+  /** What one such write may add. */
   public static final int EDIT_BYTES_OVER_QUOTA = 64 << 10;
 
   private GroupwareLimits() {}

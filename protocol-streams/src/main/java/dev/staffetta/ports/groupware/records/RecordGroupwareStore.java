@@ -182,17 +182,21 @@ public class RecordGroupwareStore implements GroupwareStore {
   }
 
   /**
-   * DAVx5 uploads before it downloads, so one refused edit would stop a collection's whole sync.
+   * DAVx5 uploads before it downloads, so one refused upload would stop a collection's whole sync.
    */
   private static long allowance(Transaction tx, List<Edit> edits, WriteResult result) {
     boolean isSmallEdit =
         tx.addedBytes() <= GroupwareLimits.EDIT_BYTES_OVER_QUOTA
             && edits.stream().anyMatch(Edit.Put.class::isInstance)
-            && result.createdIds().isEmpty()
             && result.createdCollections().isEmpty()
             && result.objects().stream()
                 .flatMap(object -> result.after().find(object.collection()).stream())
-                .noneMatch(collection -> collection.kind() == CollectionKind.PLAIN);
+                .noneMatch(
+                    collection ->
+                        collection.kind() == CollectionKind.PLAIN
+                            // Others' invitations must not use up the allowance.
+                            || (collection.kind() == CollectionKind.INBOX
+                                && !result.createdIds().isEmpty()));
     return isSmallEdit ? GroupwareLimits.QUOTA_ALLOWANCE_BYTES : 0;
   }
 }

@@ -246,10 +246,22 @@ class RecordGroupwareStoreTest implements GroupwareStoreContract {
   }
 
   @Test
+  void smallNewObjectsMayExceedTheQuotaByTheSameAllowance() {
+    int step = GroupwareLimits.EDIT_BYTES_OVER_QUOTA;
+    backend.quota = 1;
+    for (int added = step; added <= GroupwareLimits.QUOTA_ALLOWANCE_BYTES; added += step) {
+      alice.write(put(BOOK, "n" + added, "x".repeat(step)));
+    }
+    alice.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "more", "xx"));
+  }
+
+  @Test
   void limitsRefuseGrowthButNeverShrinking() {
     alice.write(put(BOOK, "a", "x".repeat(100)));
     backend.quota = 10;
-    alice.assertRefused(Refusal.Code.OVERQUOTA, put(BOOK, "b", "x"));
+    alice.assertRefused(
+        Refusal.Code.OVERQUOTA,
+        put(BOOK, "b", "x".repeat(GroupwareLimits.EDIT_BYTES_OVER_QUOTA + 1)));
     alice.assertRefused(
         Refusal.Code.OVERQUOTA,
         new Edit.SetObjectProperties(BOOK, "a", Map.of("p", "x".repeat(1000)), Set.of()));
