@@ -143,7 +143,14 @@ final class SharedCalendarEditor {
     if (PrivateView.isPrivate(sent)) {
       throw new Refusal(Refusal.Code.NOPERM, "only the calendar's owner can make an event private");
     }
-    require(put.precondition(), current, Reason.PRECONDITION, index);
+    // Scheduling decides whether a creation answers the filed copy (decision 0272), or fails.
+    boolean mayBeAnswer =
+        !edited.containsKey(location)
+            && put.precondition().holds(Optional.empty())
+            && !put.precondition().holds(current.map(object -> view.show(object.info())));
+    if (!mayBeAnswer) {
+      require(put.precondition(), current, Reason.PRECONDITION, index);
+    }
     Alarms ofOwner = stored.map(Alarms::of).orElse(Alarms.NONE);
     if (ofOwner.sizeInBytesOn(sent) > GroupwareLimits.OBJECT_BYTES) {
       throw new Refusal(Refusal.Code.TOOBIG, "the event is too large with its owner's alarms");
@@ -157,7 +164,12 @@ final class SharedCalendarEditor {
     if (changesAlarms) {
       newAlarms.put(location, new AlarmChange(alarms, obsolete));
     }
-    return Groupware.put(put.collection(), put.name(), unchanged, put.mediaType(), body);
+    return Groupware.put(
+        put.collection(),
+        put.name(),
+        mayBeAnswer ? Precondition.ABSENT : unchanged,
+        put.mediaType(),
+        body);
   }
 
   private CompletionStage<Optional<StoredObject>> read(Location location) {

@@ -7,6 +7,7 @@ import dev.staffetta.async.Stages;
 import dev.staffetta.dav.schedule.DefaultAlarms;
 import dev.staffetta.groupwareaccess.ObjectIndexer;
 import dev.staffetta.ical.CalendarExecutor;
+import dev.staffetta.ical.PrivateView;
 import dev.staffetta.ical.itip.AttendeeChange;
 import dev.staffetta.ical.itip.Dispatch;
 import dev.staffetta.ical.itip.Meeting;
@@ -160,8 +161,8 @@ final class ScheduledWrite {
         current.filter(object -> object.info().index().uid().equals(put.index().uid())).isPresent();
     // The client takes the event for a new one.
     boolean isCreation =
-        put.precondition().holds(Optional.empty()) && (current.isEmpty() || !holds);
-    boolean mayBeAnswer = isCreation && user.equals(owner) && sent.isPresent();
+        (current.isEmpty() || !holds) && put.precondition().holds(Optional.empty());
+    boolean mayBeAnswer = isCreation && sent.isPresent();
     if (!holds && !(mayBeAnswer && isSameUid)) {
       throw preconditionFailed(current);
     }
@@ -202,6 +203,10 @@ final class ScheduledWrite {
     Optional<Meeting> copy = meetingIn(filed.body());
     if (copy.isEmpty()) {
       return completedStage(Optional.empty());
+    }
+    if (!user.equals(owner) && PrivateView.isPrivate(copy.get().object())) {
+      throw new Refusal(
+          Refusal.Code.NOPERM, "only the calendar's owner can change a private event");
     }
     boolean hasSameName =
         filed.info().collection() == put.collection() && filed.info().name().equals(put.name());
@@ -384,11 +389,15 @@ final class ScheduledWrite {
               }
               ObjectInfo twin =
                   twins.stream()
-                      .filter(each -> user.equals(owner) && each.collection() == put.collection())
+                      .filter(
+                          each ->
+                              (user.equals(owner) || current.isEmpty())
+                                  && each.collection() == put.collection())
                       .findFirst()
                       .orElse(twins.get(0));
               // A delegate may have no right to the other calendar.
               if (!user.equals(owner)
+                  && (current.isPresent() || twin.collection() != put.collection())
                   && edits.stream()
                       .noneMatch(edit -> deletes(edit, twin.collection(), twin.name()))) {
                 throw new ConflictException(

@@ -15,10 +15,13 @@ import dev.staffetta.ical.Property;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.AuthorAuthentication;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.ConflictException;
 import dev.staffetta.ports.groupware.Edit;
+import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.Precondition;
 import dev.staffetta.ports.groupware.Scheduling.Answer;
 import dev.staffetta.ports.groupware.Selection;
@@ -28,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +58,49 @@ final class AttendeeCopyTest {
     assertThat(copies(uid)).singleElement().asString().contains("ACCEPTED");
     assertThat(server.info(bob, uid).name()).isEqualTo("a.ics");
     assertThat(server.mailTo(OLGA)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "{not a/file name}"})
+  void aDelegatesClientThatHasNotSyncedAcceptsTheFiledInvitation(String uid) {
+    fromOlga(event(uid, OLGA, bob));
+
+    join(createAsDelegate(Precondition.ABSENT, acceptedInMail(event(uid, OLGA, bob))));
+    server.settle();
+
+    assertThat(copies(uid)).singleElement().asString().contains("ACCEPTED");
+    assertThat(server.mailTo(OLGA)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "{not a/file name}"})
+  void aDelegateCannotAnswerAPrivateInvitation(String uid) {
+    fromOlga(event(uid, OLGA, bob, "CLASS:PRIVATE"));
+
+    assertThatThrownBy(
+            () ->
+                join(createAsDelegate(Precondition.ABSENT, acceptedInMail(event(uid, OLGA, bob)))))
+        .matches(failure -> Refusal.of(failure).code() == Refusal.Code.NOPERM);
+    assertThat(copies(uid)).singleElement().asString().doesNotContain("ACCEPTED");
+  }
+
+  @Test
+  void aDelegatesNewEventDoesNotReplaceAnother() {
+    fromOlga(event("a", OLGA, bob));
+
+    for (String text : List.of(event("a", OLGA, bob), event("other", OLGA, bob))) {
+      assertThatThrownBy(() -> join(createAsDelegate(Precondition.ABSENT, text)))
+          .matches(failure -> ConflictException.of(failure).isPresent());
+    }
+  }
+
+  @Test
+  void aDelegatesRefusedEditIsNotReportedAsTemporary() {
+    server.save(bob, event("a", bob, alice));
+
+    assertThatThrownBy(
+            () -> join(createAsDelegate(Precondition.NONE, event("a", bob, alice, OLGA), false)))
+        .matches(failure -> Refusal.of(failure).code() == Refusal.Code.NOPERM);
   }
 
   @Test
@@ -287,5 +335,28 @@ final class AttendeeCopyTest {
         .sorted(Comparator.comparingLong(object -> object.info().id()))
         .map(object -> object.body().utf8String().replace("\r\n ", ""))
         .toList();
+  }
+
+  private CompletionStage<?> createAsDelegate(Precondition precondition, String text) {
+    return createAsDelegate(precondition, text, true);
+  }
+
+  /** Alice writes a.ics in Bob's calendar. */
+  private CompletionStage<?> createAsDelegate(
+      Precondition precondition, String text, boolean maySendAs) {
+    join(server.mail.sharing().share(bob, alice, new TeamGrant(false, maySendAs)));
+    return server
+        .groupware()
+        .write(
+            alice,
+            bob,
+            List.of(
+                Groupware.put(
+                    CollectionId.DEFAULT_CALENDAR,
+                    "a.ics",
+                    precondition,
+                    "text/calendar",
+                    ByteString.fromString(text))),
+            WriteOptions.REPLY_FOR_CLIENT);
   }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.google.common.collect.Iterables;
 import com.typesafe.config.ConfigFactory;
 import dev.staffetta.async.Stages;
+import dev.staffetta.groupwareaccess.GuardedGroupware;
 import dev.staffetta.groupwareaccess.ObjectIndexer;
 import dev.staffetta.ical.CalendarObject;
 import dev.staffetta.ical.CalendarTime;
@@ -25,6 +26,7 @@ import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.Edit;
+import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.Home;
 import dev.staffetta.ports.groupware.ObjectIndex;
 import dev.staffetta.ports.groupware.ObjectInfo;
@@ -240,18 +242,25 @@ final class SchedulingFixture {
   /** Stores edits, and leaves their messages {@link #pending}. */
   WriteResult write(AccountId user, AccountId owner, WriteOptions options, Edit... edits) {
     WriteResult result =
-        join(
-            new SchedulingWriter(
-                    meetings,
-                    users,
-                    mail.sharing(),
-                    CLOCK,
-                    actor ->
-                        CompletableFuture.completedStage(
-                            Authority.ofAccount(actor, Authority.NO_CREDENTIAL)))
-                .write(user, owner, join(store.home(owner)), List.of(edits), options));
+        join(writer().write(user, owner, join(store.home(owner)), List.of(edits), options));
     store.runOutgoing();
     return result;
+  }
+
+  /** Checks rights, and schedules. */
+  Groupware groupware() {
+    return new GuardedGroupware(
+        MemoryGroupware.ports(store, writer(), mail.sharing(), accountData, domain -> settings));
+  }
+
+  private SchedulingWriter writer() {
+    return new SchedulingWriter(
+        meetings,
+        users,
+        mail.sharing(),
+        CLOCK,
+        actor ->
+            CompletableFuture.completedStage(Authority.ofAccount(actor, Authority.NO_CREDENTIAL)));
   }
 
   void apply(AccountId user, Edit... edits) {
