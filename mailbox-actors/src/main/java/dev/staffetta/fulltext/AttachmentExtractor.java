@@ -1,5 +1,7 @@
 package dev.staffetta.fulltext;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import dev.staffetta.config.MachineDefaults;
@@ -38,6 +40,10 @@ final class AttachmentExtractor implements AutoCloseable {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  /** Anybody can send slow files, which must not stop their recipient's searches for long. */
+  private static final Duration MAX_SEARCH_WAIT = Duration.ofMinutes(10);
+
   private static final long CLOSE_TIMEOUT_MILLIS = 5000;
 
   private final boolean isEnabled;
@@ -57,6 +63,11 @@ final class AttachmentExtractor implements AutoCloseable {
   /** The accounts whose queue has become empty since they were last polled. */
   private final Set<AccountId> finished = new HashSet<>();
 
+  /** The {@link System#nanoTime} until which an account's searches wait for its queue. */
+  private final Cache<AccountId, Long> searchDeadlines =
+      CacheBuilder.newBuilder().expireAfterAccess(Duration.ofDays(1)).maximumSize(10_000).build();
+
+  private volatile boolean isPaused;
   private volatile Optional<Thread> thread = Optional.empty();
   private volatile boolean isFailing;
 
@@ -110,6 +121,18 @@ final class AttachmentExtractor implements AutoCloseable {
 
   boolean has(AccountId account, ContentId message) {
     return files.has(account, message);
+  }
+
+  /** Whether a search should wait for the texts that it has requested. */
+  boolean isWorthWaiting(AccountId account) {
+    long now = System.nanoTime();
+    return !isPaused
+        && !isFailing
+        && now
+                - searchDeadlines
+                    .asMap()
+                    .computeIfAbsent(account, key -> now + MAX_SEARCH_WAIT.toNanos())
+            < 0;
   }
 
   /** Queues the first of these messages. */
@@ -180,7 +203,8 @@ final class AttachmentExtractor implements AutoCloseable {
     try {
       while (true) {
         Task task = awaitTask();
-        if (!mayWork.getAsBoolean() || !tryExtract(task, onFinished)) {
+        isPaused = !mayWork.getAsBoolean();
+        if (isPaused || !tryExtract(task, onFinished)) {
           process.stop();
           Thread.sleep(RETRY_DELAY.toMillis());
         }
@@ -207,6 +231,7 @@ final class AttachmentExtractor implements AutoCloseable {
     try {
       if (!files.has(task.account(), task.message())) {
         if (!quota.hasRoom(task.account())) {
+          searchDeadlines.put(task.account(), startNanos);
           postponeUntilNewMail(task.account());
           return true;
         }
@@ -223,6 +248,7 @@ final class AttachmentExtractor implements AutoCloseable {
     } catch (RuntimeException e) {
       report("The attachments of account " + task.account().key() + " are postponed", e);
       finish(task, startNanos);
+      searchDeadlines.put(task.account(), startNanos);
     }
     if (!hasOwnCore) {
       // Mail traffic has priority.
@@ -267,6 +293,7 @@ final class AttachmentExtractor implements AutoCloseable {
     if (!queue.remove(account, task.message()) || queue.has(account)) {
       return false;
     }
+    searchDeadlines.invalidate(account);
     finished.add(account);
     return awaited.remove(account);
   }

@@ -2,6 +2,7 @@ package dev.staffetta.fulltext;
 
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.async.Stages;
+import dev.staffetta.imap.search.AttachmentSearch;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -201,6 +202,7 @@ public final class ReplicaQueries {
         .exceptionally(
             failure ->
                 AdmissionControl.isBusy(Refusal.of(failure))
+                        || Refusal.of(failure).equals(AttachmentSearch.NOT_EXTRACTED)
                     ? EntityReply.refused(Refusal.of(failure))
                     : decline(failure))
         .whenComplete((reply, failure) -> unanswered.remove(query.replyTo(), query))

@@ -178,9 +178,9 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<List<AttachmentText>> attachmentTexts(
+  public CompletionStage<Optional<List<AttachmentText>>> attachmentTexts(
       AccountId account, ContentId message) {
-    Supplier<CompletionStage<List<AttachmentText>>> none =
+    Supplier<CompletionStage<Optional<List<AttachmentText>>>> none =
         () -> TextIndex.EMPTY.attachmentTexts(account, message);
     return attachments.isEnabled()
         ? ask(account, index -> readOrRequest(account, message), none)
@@ -192,14 +192,16 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
     return blockStore.revision(account);
   }
 
-  private List<AttachmentText> readOrRequest(AccountId account, ContentId message) {
+  private Optional<List<AttachmentText>> readOrRequest(AccountId account, ContentId message) {
     Optional<List<AttachmentText>> texts = attachments.read(account, message);
     if (texts.isEmpty()) {
       // An account with few messages is searched without the index, so it may not be marked yet.
       warmUp(account);
       attachments.request(account, List.of(message), Lane.RECENT);
     }
-    return texts.orElse(List.of());
+    return texts.isPresent() || attachments.isWorthWaiting(account)
+        ? texts
+        : Optional.of(List.of());
   }
 
   private <T> CompletionStage<T> ask(

@@ -69,6 +69,9 @@ class AttachmentSearchTest {
               part("application/pdf", "bad.pdf", SampleDocuments.hugePdf()),
               part("application/octet-stream", "saved.eml", encoded)));
 
+      assertThat(imapSearch(alice, "1:2 BODY walnut"))
+          .as("the first search")
+          .isEqualTo("* SEARCH 1");
       // A repeated query must not keep its first answer.
       eventually(() -> assertThat(jmapSearch("oak")).hasSize(2));
       eventually(this::assertAllFound);
@@ -159,7 +162,11 @@ class AttachmentSearchTest {
     try (RunningMailSystem started = start()) {
       AccountId flooded = running.account("flooded@example.com");
       appendAll(flooded, 50, message("slow.pdf", SampleDocuments.slowPdf()));
-      imapSearch(flooded, "BODY walnut");
+      await(
+          running
+              .mail()
+              .emailIndex()
+              .find(flooded, queryFor("walnut"), new Window(0, Optional.empty(), 0, 1)));
       eventually(
           () ->
               assertThat(running.meters().get("staffetta.search.extractor.running").gauge().value())
@@ -170,6 +177,13 @@ class AttachmentSearchTest {
 
       awaitIndex("walnut", MatchResult.YES);
       assertThat(count("timeout")).isBetween(1.0, 2.0);
+
+      Client client = running.imapClient(flooded);
+      client.ok("EXAMINE INBOX");
+      assertThat(client.command("SEARCH BODY walnut"))
+          .last()
+          .asString()
+          .contains("NO [UNAVAILABLE]", "still being indexed");
     }
   }
 
@@ -215,16 +229,15 @@ class AttachmentSearchTest {
     return found;
   }
 
-  private List<ContentId> jmapSearch(String text) {
+  private static EmailSearchQuery queryFor(String text) {
     EmailQueryFilter filter =
         new EmailQueryFilter(List.of(new HasText(TextLocation.ANYWHERE, text)));
+    return new EmailSearchQuery(filter, List.of(), false);
+  }
+
+  private List<ContentId> jmapSearch(String text) {
     Window all = new Window(0, Optional.empty(), 0, 1000);
-    return await(
-            running
-                .mail()
-                .emailIndex()
-                .find(alice, new EmailSearchQuery(filter, List.of(), false), all))
-        .mails();
+    return await(running.mail().emailIndex().find(alice, queryFor(text), all)).mails();
   }
 
   private ReplicaTextIndex index() {

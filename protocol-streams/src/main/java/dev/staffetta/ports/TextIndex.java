@@ -108,12 +108,14 @@ public interface TextIndex {
   record AttachmentText(String name, String text) {}
 
   /**
-   * The text of a message's attachments. It is extracted in the background, so there is none at
-   * first. Ask only for a message that has such attachments.
+   * The text of a message's attachments. It is extracted in the background. Ask only for a message
+   * that has such attachments.
+   *
+   * @return empty while the text is worth waiting for; an empty list if there is or will be none
    */
-  default CompletionStage<List<AttachmentText>> attachmentTexts(
+  default CompletionStage<Optional<List<AttachmentText>>> attachmentTexts(
       AccountId account, ContentId message) {
-    return CompletableFuture.completedStage(List.of());
+    return CompletableFuture.completedStage(Optional.of(List.of()));
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.staffetta.imap.search.ContentSearchString.Scope;
 import dev.staffetta.mime.DocumentParts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex.AttachmentText;
 import dev.staffetta.ports.remote.QueryKind;
@@ -22,6 +23,12 @@ import java.util.function.Supplier;
 public final class AttachmentSearch {
   /** Passages overlap by half, so that a phrase lies within one. */
   private static final int PASSAGE_LENGTH = 2048;
+
+  /** Ends a search that has waited in vain for the text of attachments. */
+  public static final Refusal NOT_EXTRACTED =
+      new Refusal(
+          Refusal.Code.UNAVAILABLE,
+          "attachments are still being indexed, search again in a minute");
 
   private AttachmentSearch() {}
 
@@ -69,6 +76,13 @@ public final class AttachmentSearch {
         && plan.evaluate(candidate) == MatchOutcome.UNKNOWN;
   }
 
+  /**
+   * Whether a search waits for texts. JMAP's does not, since it holds up the client's other calls.
+   */
+  static boolean waitsForTexts(SearchPlan plan) {
+    return plan.texts().stream().noneMatch(text -> text.where() == Scope.VISIBLE_BODY);
+  }
+
   /** Marks the strings that the attachments contain. */
   static void search(SearchPlan plan, SearchCandidate candidate, List<AttachmentText> attachments) {
     for (AttachmentText attachment : attachments) {
@@ -88,7 +102,11 @@ public final class AttachmentSearch {
     return contents
         .texts()
         .attachmentTexts(account, message)
-        .thenApply(all -> all.stream().flatMap(one -> passageOf(one, words).stream()).findFirst());
+        .thenApply(
+            all ->
+                all.orElse(List.of()).stream()
+                    .flatMap(one -> passageOf(one, words).stream())
+                    .findFirst());
   }
 
   private static Optional<AttachmentText> passageOf(AttachmentText attachment, List<String> words) {

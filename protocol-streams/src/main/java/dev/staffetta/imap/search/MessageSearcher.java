@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -78,6 +79,11 @@ public final class MessageSearcher {
 
   /** The dispatcher for searches, if the actor system defines it, as a node's does. */
   public static final String SEARCH_DISPATCHER = "dev.staffetta.search-dispatcher";
+
+  /** The wait for the text of attachments doubles up to the maximum: 16 s in all. */
+  private static final long FIRST_WAIT_MILLIS = 250;
+
+  private static final long MAX_WAIT_MILLIS = 8000;
 
   private static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
 
@@ -327,10 +333,43 @@ public final class MessageSearcher {
       BitSet undecided,
       BitSet matching,
       Duration timeSlice) {
-    return undecided.isEmpty()
-        ? CompletableFuture.completedStage(null)
-        : contents.admitSearch(
-            request.account(), () -> readAll(plan, request, take(undecided, timeSlice), matching));
+    return readUndecided(plan, request, undecided, matching, timeSlice, FIRST_WAIT_MILLIS);
+  }
+
+  /**
+   * Waits outside its turn for attachments that have no text yet, and then reads their messages.
+   */
+  private CompletionStage<Void> readUndecided(
+      SearchPlan plan,
+      SearchRequest request,
+      BitSet undecided,
+      BitSet matching,
+      Duration timeSlice,
+      long waitMillis) {
+    if (undecided.isEmpty()) {
+      return Stages.done();
+    }
+    BitSet waiting = new BitSet();
+    return contents
+        .admitSearch(
+            request.account(),
+            () -> readAll(plan, request, take(undecided, timeSlice), matching, waiting))
+        .thenCompose(
+            done -> {
+              if (waiting.isEmpty()) {
+                return Stages.done();
+              }
+              if (waitMillis > MAX_WAIT_MILLIS) {
+                throw AttachmentSearch.NOT_EXTRACTED;
+              }
+              return Stages.done()
+                  .thenComposeAsync(
+                      waited ->
+                          readUndecided(
+                              plan, request, waiting, matching, NO_TIME_LIMIT, 2 * waitMillis),
+                      CompletableFuture.delayedExecutor(
+                          waitMillis, TimeUnit.MILLISECONDS, executor));
+            });
   }
 
   /**
@@ -351,7 +390,11 @@ public final class MessageSearcher {
   }
 
   private CompletionStage<Void> readAll(
-      SearchPlan plan, SearchRequest request, PrimitiveIterator.OfInt undecided, BitSet matching) {
+      SearchPlan plan,
+      SearchRequest request,
+      PrimitiveIterator.OfInt undecided,
+      BitSet matching,
+      BitSet waiting) {
     return MessageBatcher.read(
             () ->
                 new MessageBatcher(
@@ -360,7 +403,7 @@ public final class MessageSearcher {
                     size -> plan.weight() * MessageBatcher.summaryCost(size)),
             MAX_CONCURRENT_BATCHES,
             numbers -> withSummaries(plan, request, numbers))
-        .mapAsync(1, candidates -> searchAttachments(plan, request.account(), candidates))
+        .mapAsync(1, candidates -> searchAttachments(plan, request.account(), candidates, waiting))
         .mapConcat(candidates -> splitIntoBatches(plan, candidates))
         .mapAsync(MAX_CONCURRENT_BATCHES, batch -> readSmall(plan, request.account(), batch))
         .mapConcat(candidates -> candidates)
@@ -396,9 +439,12 @@ public final class MessageSearcher {
             });
   }
 
-  /** Holds the text of one message's attachments at a time. */
+  /**
+   * Holds the text of one message's attachments at a time. Moves the candidates that lack theirs to
+   * {@code waiting}.
+   */
   private CompletionStage<List<SearchCandidate>> searchAttachments(
-      SearchPlan plan, AccountId account, List<SearchCandidate> candidates) {
+      SearchPlan plan, AccountId account, List<SearchCandidate> candidates, BitSet waiting) {
     return Stages.each(
             candidates.stream().filter(one -> AttachmentSearch.isNeeded(plan, one)).toList(),
             candidate ->
@@ -408,8 +454,15 @@ public final class MessageSearcher {
                         .texts()
                         .attachmentTexts(account, candidate.message().content())
                         .thenAcceptAsync(
-                            texts -> AttachmentSearch.search(plan, candidate, texts), executor))
-        .thenApply(done -> candidates);
+                            texts -> {
+                              waiting.set(
+                                  candidate.sequenceNumber(),
+                                  texts.isEmpty() && AttachmentSearch.waitsForTexts(plan));
+                              AttachmentSearch.search(plan, candidate, texts.orElse(List.of()));
+                            },
+                            executor))
+        .thenApply(
+            done -> candidates.stream().filter(one -> !waiting.get(one.sequenceNumber())).toList());
   }
 
   /** The range to read of a message, if it is small enough for a batched read. */
