@@ -18,7 +18,7 @@ import {t} from './texts/offboarding.js';
 const POLL_MILLIS = 700;
 
 /** @type {Values} */
-const DEFAULTS = {successor: '', mail: 'forward', share: 'true', aliases: 'true', meetings: 'hand-over', ownMeetings: 'cancel', replySubject: '', replyText: ''};
+const DEFAULTS = {successor: '', mail: 'forward', share: 'true', aliases: 'true', lists: '', meetings: 'hand-over', ownMeetings: 'cancel', replySubject: '', replyText: ''};
 
 /** The overview's card. The report outlasts the suspension, since it lists what is to be given back. */
 export function offboardingCard(/** @type {Api.AccountSummary} */ {address, suspended}, /** @type {Api.HandoverReport} */ report) {
@@ -47,6 +47,7 @@ function chooseOptions(/** @type {string} */ address, /** @type {Values} */ star
     {name: 'mail', label: t('newMail'), options: [['forward', t('mailForward')], ['copy', t('mailCopy')], ['keep', t('mailKeep')]], isShown: hasSuccessor},
     {name: 'share', label: t('shareOption'), type: 'checkbox', isShown: hasSuccessor},
     {name: 'aliases', label: t('aliasesOption'), type: 'checkbox', isShown: hasSuccessor},
+    {name: 'lists', label: t('listsOption'), type: 'checkbox', isShown: (values) => hasSuccessor(values) && Boolean(values.aliases)},
     {name: 'meetings', label: t('meetings'), options: [['hand-over', t('meetingsHandOver')], ['cancel', t('meetingsCancel')], ['keep', t('meetingsKeep')]], isShown: hasSuccessor},
     {name: 'ownMeetings', label: t('meetings'), options: [['cancel', t('meetingsCancel')], ['keep', t('meetingsKeep')]], isShown: (values) => !hasSuccessor(values)},
     {name: 'replyText', label: t('replyText'), hint: t('replyHint'), type: 'area', isOptional: true},
@@ -139,7 +140,7 @@ function optionsOf(/** @type {string} */ address, /** @type {Values} */ values) 
     forward: Boolean(successor) && values.mail !== 'keep',
     keepCopy: Boolean(successor) && values.mail === 'copy',
     share: Boolean(successor && values.share),
-    aliases: Boolean(successor && values.aliases),
+    aliases: successor && values.aliases ? Boolean(values.lists) || null : false,
     meetings: successor ? values.meetings : values.ownMeetings,
     replySubject: (replyText && values.replySubject) || null,
     replyText,
@@ -152,13 +153,13 @@ const valuesOf = (/** @type {Api.HandoverOptions} */ {successor, forward, keepCo
   replySubject: replySubject ?? '',
   replyText: replyText ?? '',
   ...(successor
-    ? {successor, mail: forward === false ? 'keep' : keepCopy ? 'copy' : 'forward', share: share === false ? '' : 'true', aliases: aliases === false ? '' : 'true', meetings: meetings ?? DEFAULTS.meetings}
+    ? {successor, mail: forward === false ? 'keep' : keepCopy ? 'copy' : 'forward', share: share === false ? '' : 'true', aliases: aliases === false ? '' : 'true', lists: aliases ? 'true' : '', meetings: meetings ?? DEFAULTS.meetings}
     : {ownMeetings: meetings ?? DEFAULTS.ownMeetings}),
 });
 
 const commandLine = (/** @type {string} */ address, /** @type {ReturnType<typeof optionsOf>} */ {successor, forward, keepCopy, share, aliases, meetings, replySubject, replyText}) => [
   `staffetta account offboard ${word(address)}`,
-  ...(successor ? [`--successor ${word(successor)}`, !forward && '--no-forward', keepCopy && '--keep-copy', !share && '--no-share', !aliases && '--no-aliases'] : []),
+  ...(successor ? [`--successor ${word(successor)}`, !forward && '--no-forward', keepCopy && '--keep-copy', !share && '--no-share', aliases === false && '--no-aliases', aliases && '--all-lists'] : []),
   `--meetings ${meetings}`,
   replySubject && `--reply-subject ${word(replySubject)}`,
   replyText && `--reply ${word(replyText.replace(/\s+/g, ' '))}`,

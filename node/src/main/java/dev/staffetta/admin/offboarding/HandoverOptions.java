@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param forward whether new mail goes to the successor; by default it does
  * @param keepCopy whether the leaver's mailbox gets new mail too; by default it does not
  * @param share whether the successor can open the mail, calendars and contacts; by default they can
- * @param aliases whether the successor takes the leaver's place in aliases, lists and forwards; by
- *     default they do
+ * @param aliases true: the successor takes the leaver's place in all aliases, lists and forwards;
+ *     false: in none; by default in those that lead only to the leaver
  * @param meetings for those that the leaver organizes: hand-over (the default with a successor) or
  *     cancel; keep also leaves the leaver's answers to others' meetings alone
  * @param replyText of the auto-reply; without it there is none
@@ -41,7 +41,7 @@ public record HandoverOptions(
         Optional.empty(),
         Optional.empty(),
         Optional.of(false),
-        Optional.of(movesAliases),
+        movesAliases ? Optional.empty() : Optional.of(false),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
@@ -57,6 +57,11 @@ public record HandoverOptions(
 
   boolean movesAliases() {
     return aliases.orElse(successor.isPresent());
+  }
+
+  /** A list's mail is meant for its members, so joining it takes an explicit choice. */
+  boolean moves(AccountReferences.Reference reference) {
+    return aliases.orElse(successor.isPresent() && reference.isOnlyTarget());
   }
 
   boolean handsOverMeetings() {

@@ -153,7 +153,7 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
               others ->
                   requireMayChange(address)
                       .thenCompose(allowed -> references.replace(reference, others));
-          return options().movesAliases()
+          return options().moves(reference)
               ? forSuccessor(
                   (reference.isForward() ? Kind.FORWARDER : Kind.ALIAS).of(address),
                   successor -> replace.apply(List.of(successor.mailAddress())))

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -65,6 +66,12 @@ final class AccountOffboardCommand implements Callable<Integer> {
   private boolean skipsAliases;
 
   @Option(
+      names = "--all-lists",
+      description =
+          "Also give the successor the leaver's place in aliases, lists and forwards that have other members. By default the leaver is only removed from those.")
+  private boolean joinsLists;
+
+  @Option(
       names = "--meetings",
       paramLabel = "hand-over|cancel|keep",
       description =
@@ -91,6 +98,9 @@ final class AccountOffboardCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailedException {
+    if (joinsLists && skipsAliases) {
+      throw new ParameterException(spec.commandLine(), "--all-lists contradicts --no-aliases");
+    }
     AdminClient client = api.client();
     PrintWriter out = spec.commandLine().getOut();
     if (isShow) {
@@ -103,7 +113,7 @@ final class AccountOffboardCommand implements Callable<Integer> {
             unless(skipsForward),
             Optional.of(keepsCopy),
             unless(skipsShare),
-            unless(skipsAliases),
+            joinsLists ? Optional.of(true) : unless(skipsAliases),
             meetings,
             replySubject,
             replyText);

@@ -46,7 +46,8 @@ final class AccountRemoveCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-aliases",
-      description = "With --successor, do not put them into aliases, lists and others' forwards.")
+      description =
+          "With --successor, do not give them the aliases and forwards that lead only here.")
   private boolean skipsAliases;
 
   @Option(

@@ -99,7 +99,8 @@ class OffboardingTest {
             .scripts()
             .change(
                 id("ben"), all -> all.put("x", "redirect \"copy@remote.example\";").activate("x")));
-    String options = "{'successor':'" + at("sara") + "','replyText':'Ben has left us.'}";
+    String options =
+        "{'successor':'" + at("sara") + "','aliases':true,'replyText':'Ben has left us.'}";
 
     JsonNode preview = admin.ok("POST " + path() + "/preview", options).get("items");
     assertThat(token.status("GET /v1/tokens")).as("after the preview").isEqualTo(200);
@@ -298,6 +299,26 @@ class OffboardingTest {
     assertThat(other.ok("GET /v1/aliases/list@other.example").toString()).contains(at("ben"));
     assertThat(maySendAs("sara", at("ben"))).isTrue();
     assertThat(maySendAs("sara", "list@other.example")).isFalse();
+  }
+
+  @Test
+  void byDefaultTheSuccessorGetsOnlyWhatLedToTheLeaverAlone() {
+    createTeam("private.example");
+    String ben = at("ben");
+    admin.ok("PUT /v1/aliases/" + at("board"), "{'targets':['%s','%s']}".formatted(ben, at("gus")));
+    admin.ok("PUT /v1/aliases/" + at("benjamin"), "{'targets':['" + ben + "']}");
+    admin.ok("PUT /v1/forwards/" + at("room"), "{'targets':['%s','%s']}".formatted(ben, at("gus")));
+
+    String report =
+        run("account", "offboard", ben, "--successor", at("sara"), "--no-forward")
+            .succeeded()
+            .out();
+
+    assertThat(targets("board")).containsExactly(at("gus"));
+    assertThat(targets("benjamin")).containsExactly(at("sara"));
+    assertThat(report)
+        .contains(
+            "out of the alias or list: " + at("board"), "out of the forward of: " + at("room"));
   }
 
   @Test
