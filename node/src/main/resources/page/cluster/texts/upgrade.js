@@ -211,6 +211,16 @@ export const t = texts({
     es: 'Las sesiones ya no guardan todo su buzón en memoria',
     pt: 'As sessões não mantêm mais toda a caixa postal na memória',
   },
+  'feature.outbound-outcomes': {
+    en: 'Archive and Sent copies wait in the queue, and forwarded mail passes SPF',
+    it: 'Le copie di archivio e della posta inviata attendono in coda, e la posta inoltrata supera SPF',
+    he: 'עותקי ארכיון ודואר שנשלח ממתינים בתור, ודואר מועבר עובר את בדיקת SPF',
+    ar: 'تنتظر نسخ الأرشيف والبريد المرسل في قائمة الانتظار، ويجتاز البريد المُعاد توجيهه فحص SPF',
+    de: 'Archiv- und Gesendet-Kopien warten in der Warteschlange, und weitergeleitete E-Mails bestehen SPF',
+    fr: 'Les copies d’archive et d’envoi patientent dans la file d’attente, et le courrier transféré passe SPF',
+    es: 'Las copias de archivo y de enviados esperan en la cola, y el correo reenviado supera SPF',
+    pt: 'As cópias de arquivo e de enviados aguardam na fila, e os e-mails encaminhados passam no SPF',
+  },
   'feature.sign-in-security': {
     en: 'Password recovery, passkeys, required two-factor and lists of sessions',
     it: 'Recupero della password, passkey, due fattori obbligatori ed elenco delle sessioni',
