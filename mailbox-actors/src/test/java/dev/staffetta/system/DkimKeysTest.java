@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.dkim.DkimAlgorithm;
+import dev.staffetta.domain.dkim.BusyKeyGenerator;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DkimKeys;
@@ -50,6 +51,13 @@ class DkimKeysTest {
           .asString()
           .contains("s=one;", "s=" + second.selector() + ";", "d=example.com;");
       assertThat(sign(running, "elsewhere.example")).isEmpty();
+      await(admin.addDomain("new.example"));
+      try (var unused = new BusyKeyGenerator()) {
+        assertThatThrownBy(() -> sign(running, "new.example"))
+            .hasMessageContaining("try again later");
+      }
+      assertThat(sign(running, "new.example")).get().asString().contains("d=new.example;");
+
       await(admin.removeDkimKey("example.com", "one"));
       assertThat(await(admin.dkimKeys("example.com"))).isEqualTo(List.of(second));
       assertThatThrownBy(() -> await(admin.removeDkimKey("example.com", "one")))

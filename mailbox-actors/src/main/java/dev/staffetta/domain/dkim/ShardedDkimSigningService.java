@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -40,7 +39,6 @@ public final class ShardedDkimSigningService implements DkimSigningService {
   private static final Logger LOG = LoggerFactory.getLogger(ShardedDkimSigningService.class);
 
   private static final Duration CACHE_TTL = Duration.ofSeconds(30);
-  private static final Duration MAX_KEY_WAIT = Duration.ofSeconds(10);
 
   /** Senders choose the domains, so there may be many. */
   private static final int MAX_CACHED = 10_000;
@@ -97,23 +95,10 @@ public final class ShardedDkimSigningService implements DkimSigningService {
     }
     return lookups
         .dkimKeys(domain)
-        .thenCompose(stored -> withInitialKey(domain, stored))
+        .thenCompose(stored -> initialKeys.complete(domain, stored))
         .thenApply(all -> activeKeys(domain, all))
         .exceptionally(ShardedDkimSigningService::noneIfNoDomain)
         .thenApply(keys -> addToCache(domain, keys));
-  }
-
-  /** If the first key is not ready in time, mail is sent unsigned rather than delayed. */
-  private CompletionStage<DomainDkimKeys> withInitialKey(String domain, DomainDkimKeys stored) {
-    return initialKeys
-        .complete(domain, stored)
-        .toCompletableFuture()
-        .orTimeout(MAX_KEY_WAIT.toSeconds(), TimeUnit.SECONDS)
-        .exceptionally(
-            failure -> {
-              LOG.warn("the first DKIM key of {} is not ready; its mail is not signed yet", domain);
-              return stored;
-            });
   }
 
   private List<DkimSigningKey> addToCache(String domain, List<DkimSigningKey> keys) {
