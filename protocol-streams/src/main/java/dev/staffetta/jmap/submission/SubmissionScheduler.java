@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.JmapPorts;
@@ -27,8 +28,10 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -61,8 +64,8 @@ public final class SubmissionScheduler {
   /** Less than the week for which mailboxes recognize a repeated delivery. */
   private static final Duration MAX_DEFERRAL = Duration.ofDays(5);
 
-  /** Stored after a failed attempt: how many recipients were counted against the sending limits. */
-  private static final String COUNTED_RECIPIENTS = "countedRecipients";
+  /** Stored until it is sent: how many recipients were counted against the sending limits. */
+  static final String COUNTED_RECIPIENTS = "countedRecipients";
 
   /** Stored while a submission is being sent: the node that made the first attempt. */
   static final String SENDING_HOST = "sendingHost";
@@ -130,11 +133,7 @@ public final class SubmissionScheduler {
   private static CompletionStage<Void> send(
       JmapPorts ports, AccountId account, ObjectNode submission, AtomicInteger counted) {
     ContentId mail = JmapMailIds.parseEmailId(submission.path("emailId").asText()).orElseThrow();
-    List<MailAddress> recipients = new ArrayList<>();
-    submission
-        .path("envelope")
-        .path("rcptTo")
-        .forEach(each -> recipients.add(address(each.path("email").asText())));
+
     return ports
         .contents()
         .summaries(account, List.of(mail))
@@ -158,12 +157,22 @@ public final class SubmissionScheduler {
                           submitter.submit(
                               account,
                               idOf(submission),
-                              address(submission.at("/envelope/mailFrom/email").asText()),
-                              recipients,
+                              senderOf(submission),
+                              recipientsOf(submission),
                               size,
                               ports.contents().read(account, mail, 0, size),
                               counted));
             });
+  }
+
+  private static MailAddress senderOf(ObjectNode submission) {
+    return address(submission.at("/envelope/mailFrom/email").asText());
+  }
+
+  private static List<MailAddress> recipientsOf(ObjectNode submission) {
+    return Streams.stream(submission.at("/envelope/rcptTo"))
+        .map(each -> address(each.path("email").asText()))
+        .toList();
   }
 
   static MailAddress address(String text) {
@@ -180,12 +189,58 @@ public final class SubmissionScheduler {
 
   /** Sends an account's due submissions and renews those that are left. */
   private CompletionStage<Void> processDue(AccountId account) {
-    return claimDue(account)
+    return ports
+        .accountData()
+        .read(account, SubmissionLog.CODEC)
+        .thenCompose(log -> admitDue(account, log))
+        .thenCompose(admitted -> claimDue(account, admitted))
         .thenCompose(
             due ->
                 Stages.each(due.firstAttempts(), submission -> send(account, submission))
                     .thenCompose(sent -> retry(account, due.retries())))
         .thenCompose(sent -> renew(account));
+  }
+
+  /** The ids of the due submissions that the sending limits allow. The others stay pending. */
+  private CompletionStage<Set<String>> admitDue(AccountId account, SubmissionLog log) {
+    Set<String> admitted = ConcurrentHashMap.newKeySet();
+    return Stages.each(
+            log.unsent().stream()
+                .filter(each -> SubmissionLog.isPending(each) && isDue(each))
+                .toList(),
+            submission ->
+                isOverLimit(account, submission)
+                    .thenAccept(
+                        isOver -> {
+                          if (!isOver) {
+                            admitted.add(submission.path("id").asText());
+                          }
+                        }))
+        .thenApply(checked -> admitted);
+  }
+
+  /** Counts the recipients. Any other failure is left to the attempt, which checks them again. */
+  private CompletionStage<Boolean> isOverLimit(AccountId account, ObjectNode submission) {
+    List<MailAddress> recipients = recipientsOf(submission);
+    AtomicInteger counted = new AtomicInteger(countedRecipients(submission));
+    if (counted.get() == recipients.size() || hasExpired(submission)) {
+      return CompletableFuture.completedStage(false);
+    }
+    return TeamSubmission.submitter(ports, submission)
+        .thenCompose(
+            submitter -> submitter.check(account, senderOf(submission), recipients, 0, counted))
+        .handle(
+            (checked, failure) ->
+                failure != null
+                    && permanentFailure(failure).isEmpty()
+                    && Refusal.of(failure).code() == Refusal.Code.LIMIT)
+        .thenCompose(
+            isOver ->
+                recordCount(account, submission, counted.get()).thenApply(recorded -> isOver));
+  }
+
+  private boolean isDue(ObjectNode submission) {
+    return !sendAt(submission).isAfter(now());
   }
 
   /** Begins at a random one, so that one that is always slow does not use up every budget. */
@@ -199,7 +254,7 @@ public final class SubmissionScheduler {
   }
 
   /** Marks due submissions as final, so that they can no longer be cancelled. */
-  private CompletionStage<Due> claimDue(AccountId account) {
+  private CompletionStage<Due> claimDue(AccountId account, Set<String> admitted) {
     return ports
         .accountData()
         .change(
@@ -209,9 +264,8 @@ public final class SubmissionScheduler {
               List<ObjectNode> due = new ArrayList<>();
               List<ObjectNode> retries = new ArrayList<>();
               for (ObjectNode submission : log.all().values()) {
-                boolean isDue =
-                    SubmissionLog.isPending(submission) && !sendAt(submission).isAfter(now());
-                if (isDue) {
+                if (SubmissionLog.isPending(submission)
+                    && admitted.contains(submission.path("id").asText())) {
                   ObjectNode taken = submission.deepCopy().put("undoStatus", "final");
                   taken.put(SENDING_HOST, ports.submission().hostName());
                   log.put(taken.put("isSending", true));
@@ -421,7 +475,8 @@ public final class SubmissionScheduler {
   }
 
   private CompletionStage<Void> renewContents(AccountId account, List<ObjectNode> unsent) {
-    boolean isRetrying = !unsent.stream().allMatch(SubmissionLog::isPending);
+    boolean isRetrying =
+        unsent.stream().anyMatch(each -> !SubmissionLog.isPending(each) || isDue(each));
     return isRetrying && recentlyRenewed.getIfPresent(account) != null
         ? Stages.done()
         : Stages.map(
@@ -435,7 +490,7 @@ public final class SubmissionScheduler {
         unsent.stream()
             .map(
                 submission ->
-                    SubmissionLog.isPending(submission)
+                    SubmissionLog.isPending(submission) && !isDue(submission)
                         ? nextCheckTime(ports, account, sendAt(submission), now())
                         : retryTime(submission))
             .min(Comparator.naturalOrder());

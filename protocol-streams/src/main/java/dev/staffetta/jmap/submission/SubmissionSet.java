@@ -23,6 +23,7 @@ import dev.staffetta.model.Rights;
 import dev.staffetta.ports.EmailIndex.Email;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.smtp.submission.DirectSubmission.SubmissionRejectedException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,6 +40,12 @@ import java.util.function.Supplier;
 final class SubmissionSet implements JmapMethod {
   /** The properties that a client sets on a new submission, apart from the optional envelope. */
   private static final List<String> SETTABLE_PROPERTIES = List.of("identityId", "emailId");
+
+  /**
+   * A message that is held for at most this long, as for "undo send", looks sent to its author. So
+   * it counts against the sending limits at once, while they can still be told.
+   */
+  private static final Duration MAX_UNDO_PERIOD = Duration.ofMinutes(3);
 
   /** The only valid update. */
   private static final ObjectNode CANCEL_PATCH = JmapJson.object().put("undoStatus", "canceled");
@@ -151,7 +159,11 @@ final class SubmissionSet implements JmapMethod {
     return submission
         .deepCopy()
         .remove(SETTABLE_PROPERTIES)
-        .without(List.of(TeamSubmission.SENT_BY, SubmissionScheduler.AUTHORITY));
+        .without(
+            List.of(
+                TeamSubmission.SENT_BY,
+                SubmissionScheduler.AUTHORITY,
+                SubmissionScheduler.COUNTED_RECIPIENTS));
   }
 
   /** An identity that is not listed may be that of a team whose partition has no quorum. */
@@ -270,10 +282,20 @@ final class SubmissionSet implements JmapMethod {
       JmapCallContext context) {
     json.put("undoStatus", "pending").putNull("deliveryStatus");
     json.set(SubmissionScheduler.AUTHORITY, context.authority().outlivingCredential().toJson());
+    int recipients = submission.to().size();
+    boolean countsNow = !submission.sendAt().isAfter(now.plus(MAX_UNDO_PERIOD));
+    if (countsNow) {
+      json.put(SubmissionScheduler.COUNTED_RECIPIENTS, recipients);
+    }
     return TeamSubmission.submitter(context.ports(), json)
         .thenCompose(
             submitter ->
-                submitter.check(context.account(), submission.sender(), submission.to(), size))
+                submitter.check(
+                    context.account(),
+                    submission.sender(),
+                    submission.to(),
+                    size,
+                    new AtomicInteger(countsNow ? 0 : recipients)))
         .thenCompose(
             checked -> SubmissionScheduler.renewContent(context.ports(), context.account(), json))
         .thenCompose(

@@ -216,12 +216,23 @@ public final class DirectSubmission {
    */
   public CompletionStage<Void> check(
       AccountId account, MailAddress sender, List<MailAddress> recipients, long size) {
+    return check(account, sender, recipients, size, new AtomicInteger(recipients.size()));
+  }
+
+  /**
+   * As {@link #check}, and counts the recipients against the sending limits.
+   *
+   * @param counted as for {@link #submit}
+   */
+  public CompletionStage<Void> check(
+      AccountId account,
+      MailAddress sender,
+      List<MailAddress> recipients,
+      long size,
+      AtomicInteger counted) {
     return checkLimits(recipients, size)
         .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(
-            mayUse ->
-                checkRecipients(
-                    submitter(account), sender, recipients, new AtomicInteger(recipients.size())));
+        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, recipients, counted));
   }
 
   /**
@@ -258,9 +269,7 @@ public final class DirectSubmission {
       long size,
       Source<ByteString, NotUsed> message,
       AtomicInteger counted) {
-    return checkLimits(recipients, size)
-        .thenCompose(fits -> checkSender(account, sender))
-        .thenCompose(mayUse -> checkRecipients(submitter(account), sender, recipients, counted))
+    return check(account, sender, recipients, size, counted)
         .thenCompose(checked -> deliver(account, id, sender, recipients, message))
         .whenComplete(
             (done, failure) -> {

@@ -82,6 +82,7 @@ class DeferredSubmissionTest {
   void anUnexpectedFailureStillFailsTheTask() {
     submit(LATER, "first");
     faults.failNext(PortCall.FIND);
+    faults.failNext(PortCall.FIND);
 
     assertThat(fireTimer()).isFalse();
   }
@@ -99,6 +100,34 @@ class DeferredSubmissionTest {
 
     assertThat(delivered()).containsExactly("a", "b", "c");
     assertThat(faults.calls(PortCall.COUNT_RECIPIENT)).as("with the refused one").isEqualTo(4);
+  }
+
+  @Test
+  void overTheSendingLimitAMessageThatIsHeldOnlyForUndoIsRefused() {
+    faults.refuseNext(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    assertThat(trySubmit("{'HOLDFOR': '10'}", "refused").path("notCreated").has("s")).isTrue();
+
+    assertThat(trySubmit("{'HOLDFOR': '10'}", "sent").at("/created/s").toString())
+        .contains("pending")
+        .doesNotContain("counted");
+    faults.refuseAll(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    fireTimer();
+
+    assertThat(delivered()).containsExactly("sent");
+  }
+
+  @Test
+  void overTheSendingLimitItStaysPendingAndCanBeCancelled() {
+    String id = trySubmit(LATER, "first").at("/created/s/id").asText();
+    faults.refuseNext(PortCall.COUNT_RECIPIENT, Refusal.Code.LIMIT);
+    fireTimer();
+
+    assertThat(call("EmailSubmission/get", "'ids': null").findValuesAsText("undoStatus"))
+        .containsExactly("pending");
+    assertThat(alice.accountData().lastTimer()).isAfter(now);
+    call("EmailSubmission/set", "'update': {'%s': {'undoStatus': 'canceled'}}".formatted(id));
+    fireTimer();
+    assertThat(delivered()).isEmpty();
   }
 
   @Test
