@@ -1,5 +1,6 @@
 package dev.staffetta.feedback;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.registry.DomainRemovals;
@@ -23,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Attributes a report to a sender, and publishes its events once their ids are stored. A crash in
- * between loses an event, but none is published twice. Thread-safe.
+ * Attributes a report to a sender, and publishes its events once their ids are stored. None is
+ * published twice. They are recorded first, since a report that is sent again after a crash may
+ * count as a duplicate. Thread-safe.
  */
 public record FeedbackRecorder(
     SentMessages sentMessages,
@@ -95,8 +97,10 @@ public record FeedbackRecorder(
     if (added.isEmpty()) {
       return CompletableFuture.completedStage(FeedbackResult.DUPLICATE);
     }
-    return sentMessages
-        .addFeedback(report.token().orElseThrow(), message, added.keySet())
+    return Stages.map(added.values(), events::record)
+        .thenCompose(
+            recorded ->
+                sentMessages.addFeedback(report.token().orElseThrow(), message, added.keySet()))
         .thenApply(
             stored -> {
               log.info(

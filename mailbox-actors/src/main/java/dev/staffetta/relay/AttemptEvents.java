@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvent.Result;
 import dev.staffetta.deliverability.OutboundEvents;
@@ -10,6 +11,7 @@ import dev.staffetta.relay.pool.PoolAddress;
 import dev.staffetta.relay.throttle.Providers;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Publishes an {@link OutboundEvent.Attempted} for each recipient of a delivery attempt. */
 final class AttemptEvents {
@@ -42,6 +44,18 @@ final class AttemptEvents {
         events.publish(event(after, current, server, before.attempts().isEmpty()));
       }
     }
+  }
+
+  /** Records the bounces whose report is still due. */
+  CompletionStage<Void> recordBounces(QueueItem item) {
+    return Stages.each(
+        item.recipients().stream()
+            .filter(
+                recipient ->
+                    recipient.due() == RecipientState.PendingDsn.FAILURE
+                        && !recipient.reply().equals(QueueItemTransitions.REMOVED_BY_ADMIN))
+            .toList(),
+        recipient -> events.record(event(item, recipient, Optional.empty(), false)));
   }
 
   /** Holds, cancellations and delay warnings change an item too; throttled mail expires untried. */

@@ -108,16 +108,30 @@ final class DsnDispatcher {
                     () -> queueContext.meters().reported(DsnRequest.Kind.valueOf(kind.name())));
       }
     }
-    queueContext.context().pipeToSelf(sent, (done, failure) -> completion(item, failure));
+    // A bounce's webhook event is due with its DSN, so a crash loses neither.
+    CompletionStage<Boolean> isRecorded =
+        queueContext
+            .meters()
+            .events()
+            .recordBounces(item)
+            .handle(
+                (done, failure) ->
+                    failure == null || Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE);
+    queueContext
+        .context()
+        .pipeToSelf(
+            sent.handle((done, failure) -> isDone(item, failure))
+                .thenCombine(isRecorded, Boolean::logicalAnd),
+            (isDone, failure) -> new DsnCompleted(item, failure == null && isDone));
   }
 
   /**
-   * Decides whether a failed DSN is retried, which blocks its item. A delay DSN is not, since that
-   * would hold up the mail itself; nor is one that the sender's mailbox refuses permanently.
+   * False if a failed DSN is retried, which blocks its item. A delay DSN is not, since that would
+   * hold up the mail itself; nor is one that the sender's mailbox refuses permanently.
    */
-  private static DsnCompleted completion(QueueItem item, Throwable failure) {
+  private static boolean isDone(QueueItem item, Throwable failure) {
     if (failure == null) {
-      return new DsnCompleted(item, true);
+      return true;
     }
     boolean shouldRetry =
         Refusal.of(failure).code() == Refusal.Code.UNAVAILABLE
@@ -128,7 +142,7 @@ final class DsnDispatcher {
         item.content(),
         shouldRetry ? "will" : "will not",
         failure.toString());
-    return new DsnCompleted(item, !shouldRetry);
+    return !shouldRetry;
   }
 
   private DsnRequest report(

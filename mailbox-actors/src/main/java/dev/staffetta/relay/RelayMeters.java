@@ -134,6 +134,10 @@ final class RelayMeters {
         .register(registry);
   }
 
+  AttemptEvents events() {
+    return events;
+  }
+
   TopDestinationMetrics destinations() {
     return topDestinations;
   }

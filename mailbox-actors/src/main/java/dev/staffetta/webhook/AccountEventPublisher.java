@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -25,9 +24,6 @@ import java.util.function.Supplier;
 record AccountEventPublisher(WebhookPublisher publisher, PublishRetrier retrier, Executor executor)
     implements AccountEvents {
   static final Duration CONFIRM_WITHIN = Duration.ofMinutes(2);
-
-  /** An unavailable backlog must not stop a suspension or a password change. */
-  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   @Override
   public <T> CompletionStage<T> around(
@@ -43,7 +39,7 @@ record AccountEventPublisher(WebhookPublisher publisher, PublishRetrier retrier,
     WebhookEvent event = WebhookEvent.of(ContentId.random().toString(), type, account);
     CompletionStage<List<Delivery>> provisional =
         Stages.flatMap(WebhookPublisher.ownersOf(event), owner -> storeProvisional(owner, event));
-    return waitBriefly(provisional)
+    return PublishRetrier.waitBriefly(provisional)
         .thenComposeAsync(stored -> change.get(), executor)
         .whenComplete(
             (result, failure) -> {
@@ -54,7 +50,7 @@ record AccountEventPublisher(WebhookPublisher publisher, PublishRetrier retrier,
         .thenCompose(
             result -> {
               WebhookEvent happened = event.at(publisher.earliest().instant());
-              return waitBriefly(
+              return PublishRetrier.waitBriefly(
                       retrier.run(() -> confirm(happened, isChanged.test(result), provisional)))
                   .thenApply(done -> result);
             });
@@ -63,7 +59,7 @@ record AccountEventPublisher(WebhookPublisher publisher, PublishRetrier retrier,
   @Override
   public CompletionStage<Void> report(WebhookEvent event) {
     WebhookEvent happened = event.at(publisher.earliest().instant());
-    return waitBriefly(retrier.run(() -> publisher.publish(happened)));
+    return PublishRetrier.waitBriefly(retrier.run(() -> publisher.publish(happened)));
   }
 
   private CompletionStage<List<Delivery>> storeProvisional(Owner owner, WebhookEvent event) {
@@ -90,12 +86,5 @@ record AccountEventPublisher(WebhookPublisher publisher, PublishRetrier retrier,
   private CompletionStage<Void> remove(CompletionStage<List<Delivery>> provisional) {
     return provisional.thenCompose(
         deliveries -> publisher.write(deliveries, BacklogWriter.Remove::new));
-  }
-
-  private static CompletionStage<Void> waitBriefly(CompletionStage<?> stage) {
-    return stage
-        .thenAccept(done -> {})
-        .toCompletableFuture()
-        .completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

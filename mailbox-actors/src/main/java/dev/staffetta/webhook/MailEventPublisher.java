@@ -9,29 +9,32 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
-/** Publishes bounces and complaints, without holding up the queue that reports them. */
+/** Stores the webhook events of bounces and complaints. */
 record MailEventPublisher(
     WebhookPublisher publisher,
     PublishRetrier retrier,
     AccountLocator accounts,
-    DomainRemovals removals)
-    implements Consumer<OutboundEvent> {
-
-  @Override
-  public void accept(OutboundEvent outbound) {
-    MailEvent.of(outbound).ifPresent(this::publish);
+    DomainRemovals removals) {
+  /**
+   * Fails for the bounce of a queue, which retries it. A report that came by mail has nobody to do
+   * that.
+   */
+  CompletionStage<Void> record(OutboundEvent outbound) {
+    return Stages.each(
+        MailEvent.of(outbound).stream().toList(),
+        event ->
+            outbound instanceof OutboundEvent.Attempted
+                ? publish(event)
+                : PublishRetrier.waitBriefly(retrier.run(() -> publish(event))));
   }
 
   CompletionStage<Void> publish(MailEvent event) {
     Instant now = publisher.earliest().instant();
-    return retrier.run(
-        () ->
-            publisher
-                .endpoints()
-                .isInUse()
-                .thenCompose(isInUse -> isInUse ? publishToOwners(event, now) : Stages.done()));
+    return publisher
+        .endpoints()
+        .isInUse()
+        .thenCompose(isInUse -> isInUse ? publishToOwners(event, now) : Stages.done());
   }
 
   /** The operator also hears of an account that is removed, or cannot be read now. */

@@ -1,6 +1,7 @@
 package dev.staffetta.webhook;
 
 import dev.staffetta.async.Stages;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -18,6 +19,10 @@ final class PublishRetrier {
   private static final Logger log = LoggerFactory.getLogger(PublishRetrier.class);
   private static final int MAX_EVENTS = 10_000;
   private static final int ATTEMPTS = 30;
+
+  /** An unavailable backlog must not stop a suspension, a password change or a delivery. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Runnable::run);
 
@@ -46,6 +51,13 @@ final class PublishRetrier {
               }
               return null;
             });
+  }
+
+  static CompletionStage<Void> waitBriefly(CompletionStage<?> stage) {
+    return stage
+        .thenAccept(done -> {})
+        .toCompletableFuture()
+        .completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> publish, int attempts) {

@@ -66,8 +66,9 @@ public final class WebhookService implements Webhooks {
             new EndpointSender(store, transport, meters, publisher.earliest(), notifier::send),
             system.executionContext())
         .start(JobTimer.of(system));
-    outbound.subscribe(
-        new MailEventPublisher(publisher, newRetrier(), accounts, new DomainRemovals(store)));
+    outbound.recordWith(
+        new MailEventPublisher(publisher, newRetrier(), accounts, new DomainRemovals(store))
+            ::record);
     return new WebhookAdmin(
         endpoints, resolver, transport, domains, new RollingUpgradeGate(system));
   }

@@ -2,6 +2,7 @@ package dev.staffetta.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.relay.QueueFixture.Sending;
 import dev.staffetta.relay.RelayQueueCommand.OperationResult;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +69,35 @@ class QueueCrashTest {
             assertThat(queues.servers.answered)
                 .containsExactly("PERMANENT bob@one.example", "DELIVERED carol@one.example"));
     assertThat(queues.reports).hasSize(2);
+  }
+
+  @Test
+  void aBounceIsRecordedAgainUntilItsEventIsStored() {
+    List<CompletableFuture<Void>> recordings = new CopyOnWriteArrayList<>();
+    queues.events.recordWith(
+        event -> {
+          CompletableFuture<Void> stored = new CompletableFuture<>();
+          recordings.add(stored);
+          return stored;
+        });
+    queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
+    ActorRef<RelayQueueCommand> first = queues.start();
+    assertThat(queues.send(first, "bob@one.example")).isTrue();
+    queues.eventually(() -> assertThat(recordings).hasSize(1));
+    queues.eventually(() -> assertThat(queues.reports).hasSize(1));
+    queues.reports.get(0).sent().complete(null);
+    recordings.get(0).completeExceptionally(new Refusal(Refusal.Code.UNAVAILABLE, "no quorum"));
+    // This write follows any that the outcome above has caused.
+    assertThat(queues.send(first, "carol@two.example")).isTrue();
+    queues.end(first);
+
+    queues.start();
+
+    queues.eventually(() -> assertThat(recordings).hasSize(2));
+    queues.eventually(() -> assertThat(queues.reports).hasSize(2));
+    queues.reports.get(1).sent().complete(null);
+    recordings.get(1).complete(null);
+    queues.eventually(() -> assertThat(queues.items()).isEmpty());
   }
 
   /** The repeated DSN has the same identity, so that it can be deduplicated. */

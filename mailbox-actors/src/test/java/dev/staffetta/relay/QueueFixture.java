@@ -62,6 +62,7 @@ final class QueueFixture implements AutoCloseable {
   final TestServers servers = new TestServers();
   final ShiftedClock clock = new ShiftedClock();
   final NoHeldSenders holds = new NoHeldSenders();
+  final OutboundEvents events = new OutboundEvents();
 
   /** Requested DSNs, each with the future that confirms it as sent. */
   final List<Sending> reports = new CopyOnWriteArrayList<>();
@@ -136,9 +137,7 @@ final class QueueFixture implements AutoCloseable {
             throttles,
             settings.limits(),
             new RelayMeters(
-                new SimpleMeterRegistry(),
-                1,
-                new AttemptEvents(new OutboundEvents(), new Providers(settings))));
+                new SimpleMeterRegistry(), 1, new AttemptEvents(events, new Providers(settings))));
     QueueContext.Dependencies means =
         new QueueContext.Dependencies(
             reading ->
