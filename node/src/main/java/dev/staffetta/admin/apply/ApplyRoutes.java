@@ -17,9 +17,11 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Sharing;
+import dev.staffetta.relay.pool.AddressPools;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -110,8 +112,19 @@ public final class ApplyRoutes implements Routes {
             declared ->
                 CurrentState.load(declared, ports, materializer)
                     .thenCombineAsync(
-                        ports.plans().current(),
-                        (current, plans) -> Planner.plan(declared, current, plans, ports, prunes),
+                        ports
+                            .plans()
+                            .current()
+                            .thenCombine(
+                                services.supplier(AddressPools.class).get().current(), Map::entry),
+                        (current, tables) ->
+                            Planner.plan(
+                                declared,
+                                current,
+                                tables.getKey(),
+                                tables.getValue(),
+                                ports,
+                                prunes),
                         blocking))
         .thenApply(
             steps -> {

@@ -9,6 +9,7 @@ import dev.staffetta.domain.plan.PlanTable;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.AliasDomains;
 import dev.staffetta.ports.Suspensions;
+import dev.staffetta.relay.pool.PoolTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,13 @@ public final class Planner {
       Declaration declared,
       CurrentState current,
       PlanTable plans,
+      PoolTable pools,
       ApplyPorts ports,
       boolean prunes) {
-    return new Planner(new DesiredState(declared, current, prunes), ports).plan(plans);
+    return new Planner(new DesiredState(declared, current, prunes), ports).plan(plans, pools);
   }
 
-  private List<Step> plan(PlanTable currentPlans) {
+  private List<Step> plan(PlanTable currentPlans, PoolTable pools) {
     PlanTable plans =
         new PlanTablePlanner(ports.plans(), problems, steps::add).plan(desired, currentPlans);
     AccountPlanner accounts = new AccountPlanner(desired, ports, problems, steps::add);
@@ -68,6 +70,10 @@ public final class Planner {
         settings
             .get(DomainSettings.PLAN)
             .ifPresent(name -> problems.check(domain.line(), () -> plans.require(name)));
+        Optional.ofNullable(domain.settings().get(DomainSettings.ADDRESS_POOL.name()))
+            .filter(pool -> !pool.value().isBlank())
+            .ifPresent(
+                pool -> problems.check(pool.line(), () -> pools.require(pool.value().strip())));
       }
       accounts.plan(domain, settings);
       aliases.plan(domain, settings);
@@ -240,7 +246,7 @@ public final class Planner {
     return domain.settings().values().stream().mapToInt(At::line).min().orElse(domain.line());
   }
 
-  /** An archive that does not exist would defer all the domain's mail. */
+  /** The copies for an archive that does not exist would wait in the queue. */
   private void validateArchive(Domain domain, DomainSettings settings, int line) {
     settings
         .get(DomainSettings.ARCHIVE_ADDRESS)
