@@ -108,8 +108,18 @@ public final class ListCopies {
   private CompletionStage<OutboundCopy> outbound(
       DistributionList list, OutboundCopy posted, ListHeader header, boolean rewrites) {
     boolean addsFields = list.policy().addsListId();
-    OutboundCopy sent = rewrites || addsFields ? fromPostmaster(list, posted, rewrites) : posted;
+    OutboundCopy sent = fromPostmaster(list, posted, rewrites);
     return EditedMessage.of(posted.message(), header.outboundEdits(list, rewrites), materializer)
+        // A queue would take an unchanged copy for a duplicate of one with another envelope.
+        .thenApply(
+            edited ->
+                rewrites || addsFields
+                    ? edited
+                    : new HeaderRewrittenMessage(
+                        edited,
+                        edited.content().derived("list", list.address().toString()),
+                        ByteString.emptyByteString(),
+                        0))
         .thenApply(edited -> sent.with(edited, posted.header()))
         // Signing an unverified From in the list's own domain would make a forgery pass DMARC.
         .thenCompose(

@@ -35,7 +35,7 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
    *
    * @param origin the envelope recipient at which the expansion started
    * @param forwarder the last account on the way that forwards its mail
-   * @param list the list on the way whose settings change its copy; see {@link
+   * @param list the list on the way whose settings apply to its copy; see {@link
    *     DistributionList#within}
    * @param namedBy the address that has it as a target; empty: it is the origin
    */
@@ -88,9 +88,13 @@ public record AliasExpansion(Map<MailAddress, Lookup> steps) {
     }
 
     private Optional<DistributionList> listOfTargets() {
+      Optional<DistributionList> outer =
+          provenance.list().filter(list -> list.policy().changesMessages());
       return list()
           .filter(own -> own.policy().changesMessages())
-          .map(own -> provenance.list().map(own::within).orElse(own))
+          .map(own -> outer.map(own::within).orElse(own))
+          .or(() -> outer)
+          .or(this::list)
           .or(provenance::list);
     }
 
