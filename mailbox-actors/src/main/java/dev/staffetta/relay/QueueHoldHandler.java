@@ -2,7 +2,6 @@ package dev.staffetta.relay;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.Origin;
 import dev.staffetta.model.Sender;
 import dev.staffetta.relay.RelayQueueCommand.HoldStepCompleted;
 import dev.staffetta.relay.RelayQueueCommand.HoldsRefreshed;
@@ -10,7 +9,6 @@ import dev.staffetta.relay.RelayQueueCommand.OperationResult;
 import dev.staffetta.relay.RelayQueueCommand.RefreshHolds;
 import dev.staffetta.relay.RelayQueueCommand.SweepSender;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -147,7 +145,7 @@ final class QueueHoldHandler {
         () -> onAdmitted.accept(item.with(isHeld(item) ? HoldMark.PARKED : HoldMark.INDEXED));
     Runnable count =
         () -> whenComplete(heldSenders.count(sender, item.size()), counted -> accept.run(), accept);
-    if (!isSubmittedBySender(item)) {
+    if (!item.isSubmittedBySender()) {
       count.run();
       return;
     }
@@ -162,18 +160,6 @@ final class QueueHoldHandler {
           }
         },
         () -> onRefused.accept("temporarily unavailable, try again later"));
-  }
-
-  /** Includes a submission to another domain's alias, which has the origin of a forward. */
-  private static boolean isSubmittedBySender(QueueItem item) {
-    Optional<String> submitter = item.mail().options().submitter().map(Sender::of).map(Sender::key);
-    return item.mail()
-        .origin()
-        .map(
-            origin ->
-                origin.kind() == Origin.Kind.SUBMISSION
-                    || submitter.equals(Optional.of(origin.sender().key())))
-        .orElse(true);
   }
 
   /** Parks the items of held senders that wait for a connection. */
@@ -271,16 +257,17 @@ final class QueueHoldHandler {
           ? queueContext.progress().released(item, queueContext.now())
           : item;
     }
-    boolean isForwarded =
-        item.mail().origin().filter(Origin::passesOn).isPresent() && !isSubmittedBySender(item);
-    Instant accepted = item.mail().accepted();
-    boolean isDiscarded =
+    List<QueuedMailFilter> discards =
         heldSenders.discards(item.sender().orElseThrow()).stream()
-            .filter(filter -> !isForwarded || accepted.isBefore(filter.forwardedUntil()))
-            .anyMatch(filter -> filter.matches(item.id(), accepted));
-    return isDiscarded
-        ? queueContext.progress().cancelled(item, queueContext.now())
-        : item.with(HoldMark.PARKED);
+            .filter(filter -> filter.discards(item))
+            .toList();
+    if (discards.isEmpty()) {
+      return item.with(HoldMark.PARKED);
+    }
+    // Only a purge discards everything. Nobody has then chosen to delete other people's mail.
+    return item.isForwarded() && discards.stream().allMatch(QueuedMailFilter.ALL::equals)
+        ? queueContext.progress().bounced(item, queueContext.now())
+        : queueContext.progress().cancelled(item, queueContext.now());
   }
 
   private void park(QueueItem item) {

@@ -100,6 +100,22 @@ record QueueItem(
     return mail.origin().map(Origin::sender).or(() -> mail.options().submitter().map(Sender::of));
   }
 
+  /** Includes a submission to another domain's alias, which has the origin of a forward. */
+  boolean isSubmittedBySender() {
+    Optional<String> submitter = mail.options().submitter().map(Sender::of).map(Sender::key);
+    return mail.origin()
+        .map(
+            origin ->
+                origin.kind() == Origin.Kind.SUBMISSION
+                    || submitter.equals(Optional.of(origin.sender().key())))
+        .orElse(true);
+  }
+
+  /** Whether its sender passes on somebody else's message. */
+  boolean isForwarded() {
+    return mail.origin().filter(Origin::passesOn).isPresent() && !isSubmittedBySender();
+  }
+
   boolean isArchiveCopy() {
     return mail.isOfArchiveCopy(messageId);
   }

@@ -24,6 +24,12 @@ public record QueuedMailFilter(
     except = Set.copyOf(except);
   }
 
+  boolean discards(QueueItem item) {
+    Instant accepted = item.mail().accepted();
+    return matches(item.id(), accepted)
+        && (!item.isForwarded() || accepted.isBefore(forwardedUntil));
+  }
+
   boolean matches(ContentId id, Instant accepted) {
     return !accepted.isBefore(since) && accepted.isBefore(until) && !except.contains(id.toString());
   }

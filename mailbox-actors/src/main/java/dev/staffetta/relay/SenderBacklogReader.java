@@ -1,5 +1,7 @@
 package dev.staffetta.relay;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
 import dev.staffetta.async.Stages;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.model.ContentId;
@@ -17,13 +19,17 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Counts and samples a sender's waiting mail, from each queue's {@link SenderIndex}. */
 public final class SenderBacklogReader {
   private static final int PAGE_SIZE = 2000;
+  private static final int ITEMS_PER_READ = 200;
 
   private final Store store;
   private final ContentStore contents;
@@ -61,9 +67,54 @@ public final class SenderBacklogReader {
             maxSamples));
   }
 
-  /** Counts only the copies that forwards, redirects, aliases and lists pass on. */
-  public CompletionStage<Backlog> readForwarded(Sender sender) {
-    return read(sender, new Totals(entry -> !entry.forwardedBy().isEmpty(), 0));
+  /**
+   * The accounts that have submitted the selected mail, each with the period in which it did.
+   * Leaves out the queues that do not reply.
+   */
+  public CompletionStage<Map<Sender, Range<Instant>>> authors(
+      Sender sender, QueuedMailFilter filter) {
+    Map<Sender, Range<Instant>> periods = new ConcurrentHashMap<>();
+    Consumer<QueueItem> add =
+        item ->
+            item.sender()
+                .filter(
+                    author ->
+                        author.account().isPresent()
+                            && item.isSubmittedBySender()
+                            && filter.discards(item))
+                .ifPresent(
+                    author ->
+                        periods.merge(
+                            author, Range.singleton(item.mail().accepted()), Range::span));
+    return Stages.mapInBatches(
+            IntStream.range(0, store.partitions()).boxed().toList(),
+            queue ->
+                store
+                    .outages()
+                    .orRefuse(
+                        queue,
+                        () ->
+                            scan(
+                                queue,
+                                sender,
+                                page ->
+                                    Stages.each(
+                                        Lists.partition(page, ITEMS_PER_READ),
+                                        entries ->
+                                            store
+                                                .getAtLeader(
+                                                    queue,
+                                                    entries.stream()
+                                                        .map(entry -> QueueKeys.item(entry.id()))
+                                                        .toList())
+                                                .thenAccept(
+                                                    values ->
+                                                        values.stream()
+                                                            .flatMap(Optional::stream)
+                                                            .map(QueueItemCodec::read)
+                                                            .forEach(add)))))
+                    .handle((done, failure) -> failure == null))
+        .thenApply(replied -> periods);
   }
 
   private CompletionStage<Backlog> read(Sender sender, Totals totals) {
@@ -79,18 +130,31 @@ public final class SenderBacklogReader {
   }
 
   private CompletionStage<Void> count(int queue, Sender sender, Totals totals) {
+    return scan(
+        queue,
+        sender,
+        page -> {
+          page.forEach(entry -> totals.add(queue, entry));
+          return Stages.done();
+        });
+  }
+
+  private CompletionStage<Void> scan(
+      int queue, Sender sender, Function<List<SenderIndex.Entry>, CompletionStage<Void>> onPage) {
     return Stages.repeat(
         SenderIndex.itemsOf(sender.key(), Optional.empty()),
         rest ->
             store
                 .scanAtLeader(queue, rest, PAGE_SIZE)
-                .thenApply(
-                    page -> {
-                      page.forEach(pair -> totals.add(queue, SenderIndex.Entry.of(pair)));
-                      return page.size() < PAGE_SIZE
-                          ? Optional.empty()
-                          : Optional.of(rest.after(page.get(PAGE_SIZE - 1).key()));
-                    }));
+                .thenCompose(
+                    page ->
+                        onPage
+                            .apply(page.stream().map(SenderIndex.Entry::of).toList())
+                            .thenApply(
+                                done ->
+                                    page.size() < PAGE_SIZE
+                                        ? Optional.empty()
+                                        : Optional.of(rest.after(page.get(PAGE_SIZE - 1).key())))));
   }
 
   /** The sample of an item, or none if it has left the queue. */

@@ -2,12 +2,20 @@ package dev.staffetta.abuse.hold;
 
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Language;
+import dev.staffetta.model.Sender;
 import dev.staffetta.model.WebhookEvent;
 import dev.staffetta.notice.MailTexts;
 import dev.staffetta.ports.SenderHolds.Status;
+import dev.staffetta.relay.QueuedMailFilter;
 import dev.staffetta.report.SystemNotice;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
@@ -17,6 +25,10 @@ import org.apache.pekko.util.ByteString;
  * @param id by which mailboxes and webhook receivers recognize a repeat
  */
 record HoldNotice(ContentId id, Hold hold, WebhookEvent.Type type, Audience audience) {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
   /** Each has its own notice, so that one that cannot be reached delays no other. */
   enum Audience {
     LOG,
@@ -44,6 +56,26 @@ record HoldNotice(ContentId id, Hold hold, WebhookEvent.Type type, Audience audi
     return notices;
   }
 
+  /** Tells an author that mail was discarded which they submitted from one time to another. */
+  static HoldNotice ofDiscard(Sender author, Instant first, Instant last, Instant now) {
+    Hold none = Hold.none(author);
+    QueuedMailFilter period = new QueuedMailFilter(first, last, Set.of(), Instant.EPOCH);
+    return new HoldNotice(
+        ContentId.random(),
+        new Hold(
+            author,
+            Status.HELD,
+            none.cause(),
+            now,
+            Optional.empty(),
+            false,
+            Optional.of(period),
+            0,
+            false),
+        WebhookEvent.Type.SENDER_DISCARDED,
+        Audience.USER);
+  }
+
   private static List<HoldNotice> to(Hold hold, WebhookEvent.Type type, Audience... audiences) {
     return Stream.of(audiences)
         .map(audience -> new HoldNotice(ContentId.random(), hold, type, audience))
@@ -57,9 +89,22 @@ record HoldNotice(ContentId id, Hold hold, WebhookEvent.Type type, Audience audi
     return type == WebhookEvent.Type.SENDER_DISCARDED ? event : event.at(hold.since());
   }
 
-  /** The message about a hold or warning. Its bytes are the same in each retry. */
+  /** The message about a hold, a warning or a discard. Its bytes are the same in each retry. */
   ByteString message(Language language) {
     MailTexts texts = MailTexts.of("hold", language);
+    if (type == WebhookEvent.Type.SENDER_DISCARDED) {
+      QueuedMailFilter period = hold.discard().orElseThrow();
+      return compose(
+          texts,
+          "discarded",
+          List.of(
+              texts.get(
+                  "discarded.opening",
+                  hold.sender(),
+                  TIME.format(period.since()),
+                  TIME.format(period.until())),
+              texts.get("discarded.effect")));
+    }
     boolean isHeld = hold.status() == Status.HELD;
     boolean isForUser = audience == Audience.USER;
     String status = isHeld ? "held" : "warned";
@@ -71,12 +116,16 @@ record HoldNotice(ContentId id, Hold hold, WebhookEvent.Type type, Audience audi
     if (isHeld && hold.sender().account().isEmpty()) {
       paragraphs.add(texts.get("advice.domain"));
     }
+    return compose(texts, status, paragraphs);
+  }
+
+  private ByteString compose(MailTexts texts, String status, List<String> paragraphs) {
     return new SystemNotice(
             id,
             hold.since(),
             hold.sender().domain(),
-            isForUser ? "<" + hold.sender() + ">" : "Administrators:;",
-            language,
+            audience == Audience.USER ? "<" + hold.sender() + ">" : "Administrators:;",
+            texts.language(),
             texts.get(status + ".subject", hold.sender()),
             paragraphs)
         .deliveredMessage();

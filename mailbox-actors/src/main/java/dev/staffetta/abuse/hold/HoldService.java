@@ -124,8 +124,9 @@ public final class HoldService implements SenderHolds {
   }
 
   /**
-   * Deletes mail of a held sender, without bounces. Refused while a queue does not know of the
-   * hold, since it would accept later mail that the discard could not tell from the old.
+   * Deletes mail of a held sender, with one notice to each author in place of bounces. Refused
+   * while a queue does not know of the hold, since it would accept later mail that the discard
+   * could not tell from the old.
    *
    * @param alsoReleases whether to release the sender and the remaining mail
    */
@@ -133,35 +134,44 @@ public final class HoldService implements SenderHolds {
       Sender sender, QueuedMailFilter filter, Initiator initiator, boolean alsoReleases) {
     return find(sender)
         .thenCompose(hold -> hold.isPending() ? sweeper.refreshQueues() : Stages.done())
+        .thenCompose(known -> noticesOfDiscard(sender, filter))
         .thenCompose(
-            known ->
-                alsoReleases
-                    ? store.change(
-                        sender,
-                        hold -> hold.discarding(filter).released(now()),
-                        (before, batch) -> permitRelease(initiator, before, batch))
-                    : store.change(
-                        sender,
-                        hold -> hold.discarding(filter),
-                        (before, batch) ->
-                            initiator == Initiator.TENANT
-                                ? tenantPolicy.chargeChange(sender.domain(), batch)
-                                : Stages.done()));
+            notices ->
+                store.change(
+                    sender,
+                    hold ->
+                        alsoReleases
+                            ? hold.discarding(filter).released(now())
+                            : hold.discarding(filter),
+                    (before, batch) -> {
+                      if (before.discard().isEmpty()) {
+                        notices.forEach(
+                            notice -> batch.put(HoldTables.NOTICES, notice.id(), notice));
+                      }
+                      if (initiator != Initiator.TENANT) {
+                        return Stages.done();
+                      }
+                      return alsoReleases
+                          ? tenantPolicy.chargeRelease(before, batch)
+                          : tenantPolicy.chargeChange(sender.domain(), batch);
+                    }));
   }
 
   /**
-   * Refuses the removal of a held domain while mail that it forwards is queued. {@link #forget}
-   * would discard that mail, which belongs to others and may be the only copy.
+   * Refuses the removal of a held domain while it has queued mail, which {@link #forget} would not
+   * send.
    */
   public CompletionStage<Void> beforeDomainRemoval(String domain) {
     Sender sender = Sender.ofDomain(domain);
     return table
         .tryRefresh()
-        .thenCompose(
-            refreshed -> table.isHeld(sender) ? requireNoForwardedMail(sender) : Stages.done());
+        .thenCompose(refreshed -> table.isHeld(sender) ? requireNoMail(sender) : Stages.done());
   }
 
-  /** Discards the held mail of a purged account or a removed domain, and ends its hold. */
+  /**
+   * Ends the hold of a purged account or a removed domain. Its own held mail is discarded, and what
+   * it was forwarding is bounced.
+   */
   public CompletionStage<Void> forget(Sender sender, ErasureRun run) {
     return store
         .change(
@@ -219,20 +229,41 @@ public final class HoldService implements SenderHolds {
                     this::recount));
   }
 
-  private CompletionStage<Void> requireNoForwardedMail(Sender domain) {
+  /** The previous release would word these notices as a warning. */
+  private CompletionStage<List<HoldNotice>> noticesOfDiscard(
+      Sender sender, QueuedMailFilter filter) {
+    if (!gate.isOpen(Feature.OUTBOUND_OUTCOMES)) {
+      return CompletableFuture.completedStage(List.of());
+    }
     return backlogs
-        .readForwarded(domain)
+        .authors(sender, filter)
+        .thenApply(
+            periods ->
+                periods.entrySet().stream()
+                    .map(
+                        each ->
+                            HoldNotice.ofDiscard(
+                                each.getKey(),
+                                each.getValue().lowerEndpoint(),
+                                each.getValue().upperEndpoint(),
+                                now()))
+                    .toList());
+  }
+
+  private CompletionStage<Void> requireNoMail(Sender domain) {
+    return backlogs
+        .read(domain, QueuedMailFilter.ALL, (name, time) -> true, 0)
         .thenAccept(
-            forwarded -> {
-              if (forwarded.messages() > 0) {
+            held -> {
+              if (held.messages() > 0) {
                 throw new Refusal(
                     Refusal.Code.CANNOT,
-                    ("%1$s is held, and has forwarded mail in the queue; first send it with"
+                    ("%1$s is held, and has mail in the queue; first send it with"
                             + " 'staffetta held release %1$s', or delete it with"
                             + " 'staffetta held discard %1$s --include-forwarded'")
                         .formatted(domain));
               }
-              if (forwarded.unresponsive() > 0) {
+              if (held.unresponsive() > 0) {
                 throw new Refusal(
                     Refusal.Code.UNAVAILABLE,
                     domain + " is held, and its queued mail cannot be counted; try again later");

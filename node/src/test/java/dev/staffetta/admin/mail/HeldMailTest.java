@@ -169,6 +169,11 @@ class HeldMailTest {
     run("held", "add", "resold.example");
     String ofDomain = submit("eve@resold.example", REMOTE, "Spam");
     tenant.ok("DELETE /v1/accounts/eve@resold.example");
+    run("held", "discard", "resold.example", "-y");
+    eventually(
+        () ->
+            assertThat(NODE.root().ok("GET /v1/holds/resold.example").path("messages").asInt())
+                .isZero());
     NODE.root().ok("DELETE /v1/domains/resold.example");
     eventually(() -> assertThat(run("held", "list")).doesNotContain("resold.example"));
     assertThat(recipientState(ofDomain)).isEqualTo("failed");
@@ -201,6 +206,67 @@ class HeldMailTest {
     run("held", "release", "leaving.example");
     NODE.root().ok("DELETE /v1/domains/leaving.example");
     eventually(() -> assertThat(recipientState(forwarded)).isEqualTo("delivered"));
+  }
+
+  @Test
+  void aDiscardTellsOnlyTheAuthorsOfWhatItDeletes() throws IOException {
+    NODE.tenant("told.example", "ann", "bob", "cat");
+    run("held", "add", "told.example");
+    submit("ann@told.example", REMOTE, "Offer");
+    String kept = submit("bob@told.example", REMOTE, "Minutes");
+
+    run("held", "discard", "told.example", "-y", "--keep", kept, "--release");
+
+    eventually(
+        () ->
+            assertThat(inbox("ann@told.example"))
+                .containsOnlyOnce("Subject: Outbound mail of ann@told.example was not sent"));
+    assertThat(inbox("bob@told.example") + inbox("cat@told.example"))
+        .doesNotContain("was not sent");
+  }
+
+  @Test
+  void aHeldDomainIsNotRemovedWhileMailOfItsUsersIsQueued() throws IOException {
+    NODE.tenant("closing.example", "ann");
+    run("held", "add", "closing.example");
+    submit("ann@closing.example", REMOTE, "Farewell");
+    NODE.root().ok("DELETE /v1/accounts/ann@closing.example");
+
+    assertThat(NODE.root().send("DELETE /v1/domains/closing.example", "").body())
+        .contains("held release closing.example");
+
+    run("held", "release", "closing.example");
+  }
+
+  @Test
+  void purgingAHeldAccountReturnsWhatItWasForwarding() throws IOException {
+    NODE.tenant("purged.example", "ann");
+    run("domain", "set", "purged.example", "spam-threshold=50");
+    run("account", "forward", "ann@purged.example", REMOTE);
+    run("held", "add", "ann@purged.example");
+    try (SmtpClient smtp = new SmtpClient(NODE.node().port(ListenerService.SMTP), TIMEOUT)) {
+      smtp.send(
+          "customer@remote.example",
+          List.of("ann@purged.example"),
+          "From: customer@remote.example\r\nTo: ann@purged.example\r\nMessage-ID: <only@remote.example>\r\nSubject: Only copy\r\n\r\nHello\r\n"
+              .getBytes(StandardCharsets.UTF_8));
+    }
+
+    JsonNode trace = NODE.root().ok("GET /v1/trace/events?from=customer@remote.example");
+    assertThat(trace.findValuesAsText("outcome")).as("%s", trace).contains("forwarded");
+    NODE.root().ok("DELETE /v1/accounts/ann@purged.example");
+    run("account", "purge", "ann@purged.example", "--yes");
+
+    eventually(
+        () ->
+            assertThat(NODE.sink().acknowledged())
+                .filteredOn(mail -> mail.bytes().contains("Subject: Only copy"))
+                .singleElement()
+                .satisfies(
+                    bounce -> {
+                      assertThat(bounce.recipients()).containsExactly("customer@remote.example");
+                      assertThat(bounce.bytes()).contains("Action: failed").doesNotContain(REMOTE);
+                    }));
   }
 
   /** Returns the queue id, if there is one. */
