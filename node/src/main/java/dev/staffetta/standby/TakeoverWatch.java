@@ -2,6 +2,7 @@ package dev.staffetta.standby;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.ShippingBreaks;
 import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.SiteMarks;
 import dev.staffetta.backup.format.Timeline;
@@ -11,6 +12,7 @@ import dev.staffetta.backup.worker.NodeDestination;
 import dev.staffetta.config.Settings;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.Store;
+import dev.staffetta.store.jobs.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops a primary once a site mark in its backup destination says that another cluster has taken
  * over. Every node looks for itself, so this needs no quorum. A destination that cannot be read
- * stops nothing. Thread-safe.
+ * stops nothing. While continuous backup is paused or off, it also tells the standbys so.
+ * Thread-safe.
  */
 public final class TakeoverWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverWatch.class);
@@ -48,6 +51,7 @@ public final class TakeoverWatch implements AutoCloseable {
 
   // Changed only on that thread. They stay open, because a passphrase takes long to check.
   private volatile Optional<ObjectStorage> storage = Optional.empty();
+  private Optional<Repository> repository = Optional.empty();
   private Optional<SiteMarks> marks = Optional.empty();
   private boolean hasWarned;
 
@@ -104,6 +108,7 @@ public final class TakeoverWatch implements AutoCloseable {
     }
     try {
       connect().map(open -> open.poll(site.state().term())).ifPresent(this::stopIfTakenOver);
+      repository.ifPresent(this::announceBreak);
       hasWarned = false;
     } catch (RuntimeException e) {
       if (!hasWarned) {
@@ -114,12 +119,22 @@ public final class TakeoverWatch implements AutoCloseable {
     }
   }
 
+  private void announceBreak(Repository open) {
+    SiteState state = site.state();
+    boolean ships =
+        destination.settings().continuous().isEnabled() && !store.isPaused(Job.CONTINUOUS_BACKUP);
+    if (!ships && state.role() == SiteRole.PRIMARY) {
+      ShippingBreaks.begin(open, new Timeline(state.term(), store.cluster()), Instant.now());
+    }
+  }
+
   private Optional<SiteMarks> connect() {
     if (storage.isEmpty()) {
       storage = Optional.of(destination.open());
     }
     if (marks.isEmpty() && Repository.exists(storage.get())) {
-      marks = Optional.of(new SiteMarks(Repository.open(storage.get(), destination.secret())));
+      repository = Optional.of(Repository.open(storage.get(), destination.secret()));
+      marks = repository.map(SiteMarks::new);
     }
     return marks;
   }
@@ -127,6 +142,7 @@ public final class TakeoverWatch implements AutoCloseable {
   private void disconnect() {
     storage.ifPresent(ObjectStorage::close);
     storage = Optional.empty();
+    repository = Optional.empty();
     marks = Optional.empty();
   }
 

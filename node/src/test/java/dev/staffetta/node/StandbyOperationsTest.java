@@ -118,10 +118,10 @@ class StandbyOperationsTest {
       old.append("shipped");
       promoted.awaitCaughtUp();
       old.succeed("job pause continuous-backup");
-      awaitSilence(promoted);
+      awaitRefusal(promoted, "paused or off");
       old.append("unshipped");
       sites.primary().close();
-      promoted.succeed("standby promote --yes");
+      promoted.succeed("standby promote --yes --force");
       promoted.run("job resume continuous-backup");
       promoted.append("new");
       assertThat(promoted.subjects()).containsExactly("shipped", "new");
@@ -158,13 +158,13 @@ class StandbyOperationsTest {
       winner.awaitCaughtUp();
       late.awaitCaughtUp();
       old.succeed("job pause continuous-backup");
-      awaitSilence(winner);
+      awaitRefusal(winner, "paused or off");
       old.append("unshipped");
       sites.primary().close();
       Files.delete(link);
       late.succeed("standby promote --yes --force");
       late.append("late");
-      winner.succeed("standby promote --yes");
+      winner.succeed("standby promote --yes --force");
       winner.run("job resume continuous-backup");
 
       if (Files.exists(link)) {
@@ -455,6 +455,14 @@ class StandbyOperationsTest {
         .flatMap(OperationReport::step)
         .filter(text -> text.startsWith(step))
         .isPresent();
+  }
+
+  private static void awaitRefusal(SiteClient standby, String reason) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> assertThat(standby.fail("standby promote --dry-run")).contains(reason));
   }
 
   private static void awaitSilence(SiteClient standby) {

@@ -242,6 +242,9 @@ final class OperationPlanner {
               "the primary is still shipping; to hand over without loss, run 'staffetta standby switch' there. If it has only just failed, try again in %d s"
                   .formatted(Math.max(5, 3 * site.interval().toSeconds())));
         }
+      } else if (isOther && facts.hasStoppedShipping(primary)) {
+        risks.add(
+            "the primary's continuous backup is paused or off, so it may still be serving, and has mail that this site lacks. Resume the backup there, or make sure that the primary is off");
       }
       return primary;
     } catch (BackupException e) {

@@ -313,6 +313,11 @@ final class RunningSite implements SiteActions, SiteFacts {
   }
 
   @Override
+  public boolean hasStoppedShipping(Timeline primary) {
+    return destination.hasBreak(primary);
+  }
+
+  @Override
   public List<StandbyHeartbeat> standbys() {
     return destination.heartbeats(STOP_TIMEOUT).stream()
         .filter(heartbeat -> !heartbeat.getCluster().equals(cluster()))

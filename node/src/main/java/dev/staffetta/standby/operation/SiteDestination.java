@@ -3,6 +3,7 @@ package dev.staffetta.standby.operation;
 import dev.staffetta.backup.format.Heartbeats;
 import dev.staffetta.backup.format.RecoveredPrimaries;
 import dev.staffetta.backup.format.Repository;
+import dev.staffetta.backup.format.ShippingBreaks;
 import dev.staffetta.backup.format.SiteHistory;
 import dev.staffetta.backup.format.SiteMarks;
 import dev.staffetta.backup.format.Timeline;
@@ -97,6 +98,10 @@ final class SiteDestination implements AutoCloseable {
     return call(
         READ_TIMEOUT,
         open -> RecoveredPrimaries.activeTimeline(open.repository(), primary, time).isPresent());
+  }
+
+  boolean hasBreak(Timeline primary) {
+    return call(READ_TIMEOUT, open -> ShippingBreaks.isOngoing(open.repository(), primary));
   }
 
   @Override

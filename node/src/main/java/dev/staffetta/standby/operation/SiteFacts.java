@@ -12,6 +12,9 @@ interface SiteFacts {
    */
   boolean isShipping(Timeline primary);
 
+  /** Whether a timeline's primary was last seen with its continuous backup paused or off. */
+  boolean hasStoppedShipping(Timeline primary);
+
   /** The last heartbeats of the other sites. */
   List<StandbyHeartbeat> standbys();
 

@@ -328,6 +328,11 @@ final class FakeSite implements SiteActions, SiteFacts {
   }
 
   @Override
+  public boolean hasStoppedShipping(Timeline primary) {
+    return false;
+  }
+
+  @Override
   public boolean isShipping(Timeline primary) {
     return destination().isShipping;
   }

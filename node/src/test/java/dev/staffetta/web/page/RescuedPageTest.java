@@ -80,7 +80,14 @@ class RescuedPageTest {
   private static void failBackWithUnshippedChanges(TestSites sites) throws Exception {
     awaitOutput(sites.standbyData(), "standby status", "everything up to");
     run(sites.primaryData(), "job pause continuous-backup");
-    awaitOutput(sites.standbyData(), "standby promote --dry-run", "");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () ->
+                CliRun.of("standby", "promote", "--dry-run", "--data", sites.standbyData())
+                    .err()
+                    .contains("paused or off"));
     TestNode old = sites.primary();
     old.addAccount(LATE, TestNode.PASSWORD);
     for (String address : List.of(LATE, LATE, LATE, TestNode.ALICE)) {
