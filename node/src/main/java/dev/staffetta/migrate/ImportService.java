@@ -26,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -41,8 +42,20 @@ public final class ImportService {
   private final Mailboxes mailboxes;
   private final MailboxImports imports;
   private final Spool spool;
+  private final Function<AccountId, CompletionStage<Void>> admission;
 
-  public ImportService(Folders folders, Mailboxes mailboxes, MailboxImports imports, Spool spool) {
+  /**
+   * Creates the service.
+   *
+   * @param admission fails for an account into which nothing may be imported now
+   */
+  public ImportService(
+      Folders folders,
+      Mailboxes mailboxes,
+      MailboxImports imports,
+      Spool spool,
+      Function<AccountId, CompletionStage<Void>> admission) {
+    this.admission = admission;
     this.folders = folders;
     this.mailboxes = mailboxes;
     this.imports = imports;
@@ -56,8 +69,7 @@ public final class ImportService {
           .subscribe(account, folder.name())
           .thenApply(done -> new ImportTarget(0, new Status(0, 0, false, 0, false)));
     }
-    return folders
-        .tree(account)
+    return admittedTree(account)
         .thenCompose(
             tree ->
                 tree.mailbox(folder.name())
@@ -72,8 +84,7 @@ public final class ImportService {
    * @param renames whether it is to get the name in {@code folder}, unless that is taken
    */
   public CompletionStage<ImportTarget> open(MailboxId id, FolderInfo folder, boolean renames) {
-    return folders
-        .tree(id.account())
+    return admittedTree(id.account())
         .thenCompose(
             tree -> {
               String name = nameOf(id, tree);
@@ -87,6 +98,10 @@ public final class ImportService {
                       .thenCompose(done -> open(id, folder, false))
                   : begin(id, tree, folder.withName(name));
             });
+  }
+
+  private CompletionStage<FolderTree> admittedTree(AccountId account) {
+    return admission.apply(account).thenCompose(admitted -> folders.tree(account));
   }
 
   private static String nameOf(MailboxId id, FolderTree tree) {

@@ -27,6 +27,7 @@ import dev.staffetta.admin.mail.InboundMailQueries;
 import dev.staffetta.admin.mail.SpamModelRoutes;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.async.Stages;
+import dev.staffetta.backup.restore.RestoreMark;
 import dev.staffetta.check.StoreCheckService;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.Settings;
@@ -253,7 +254,12 @@ final class NodeAdminOperations implements AdminOperations {
         DavImportService.class, new DavImportService(mail.groupware(), mail.accountData()));
     services.bind(
         ImportService.class,
-        new ImportService(mail.folders(), mail.mailboxes(), mail.imports(), mail.spool()));
+        new ImportService(
+            mail.folders(),
+            mail.mailboxes(),
+            mail.imports(),
+            mail.spool(),
+            account -> RestoreMark.requireFinished(mail.accountData(), account)));
     services.bind(
         ExportStream.class,
         new ExportStream(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Lists;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.ports.MailboxImports.SourceFolder;
@@ -36,7 +37,12 @@ class ImportServiceTest {
       MailboxId inbox = MailboxId.inboxOf(running.account("alice@example.com"));
       await(mail.directory().setQuota(inbox.account(), OptionalLong.of(3_000_000)));
       ImportService service =
-          new ImportService(mail.folders(), mail.mailboxes(), mail.imports(), mail.spool());
+          new ImportService(
+              mail.folders(),
+              mail.mailboxes(),
+              mail.imports(),
+              mail.spool(),
+              account -> Stages.done());
       Status empty = await(mail.imports().begin(inbox, new SourceFolder(0, 0, 0)));
 
       assertThatThrownBy(() -> await(service.append(inbox, empty, message(0, 0, 20_000_000))))

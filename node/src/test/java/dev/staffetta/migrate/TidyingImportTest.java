@@ -344,6 +344,69 @@ final class TidyingImportTest {
   }
 
   @Test
+  void afterImapAMaildirTellsMovesFromCopies() throws IOException {
+    add("", "copied", "moved", "stays");
+    add("Zoo", "z");
+    run();
+    there("CREATE INBOX.Filed", "SELECT INBOX", "COPY 1 INBOX.Filed", "MOVE 2 INBOX.Filed");
+    there("SELECT INBOX.Zoo", "MOVE 1 INBOX");
+
+    CommandRun.of(node, "import", "maildir", user, old.home).succeeded();
+    assertThat(mail())
+        .isEqualTo(Map.of("INBOX", "copied moved stays", "Filed", "copied", "Zoo", "z"));
+
+    CommandRun.of(node, "import", "maildir", user, old.home, "--expunge").succeeded();
+    assertThat(mail()).isEqualTo(Map.of("INBOX", "copied stays z", "Filed", "copied moved"));
+    there("SELECT INBOX", "MOVE 2 INBOX.Zoo");
+    run("--expunge");
+    assertThat(mail())
+        .isEqualTo(Map.of("INBOX", "copied z", "Filed", "copied moved", "Zoo", "stays"));
+  }
+
+  @Test
+  void aSourceExpungesOnlyItsOwnMailFromAFolderWithTheSameUidValidity() throws IOException {
+    try (FakeImapServer one = new FakeImapServer();
+        FakeImapServer other = new FakeImapServer()) {
+      one.folder("INBOX", "", "a1", "a2");
+      other.folder("INBOX", "", "unused", "unused", "b3", "b4");
+      other.folders.get("INBOX").keySet().removeAll(List.of(1L, 2L));
+      runAt(one.port());
+      runAt(other.port(), "--expunge");
+      runAt(one.port(), "--expunge");
+      assertThat(mail()).isEqualTo(Map.of("INBOX", "a1 a2 b3 b4"));
+
+      one.folders.get("INBOX").clear();
+      other.folders.get("INBOX").remove(3L);
+      runAt(other.port(), "--expunge");
+      assertThat(mail()).isEqualTo(Map.of("INBOX", "a1 a2 b4"));
+      runAt(one.port(), "--expunge");
+      assertThat(mail()).isEqualTo(Map.of("INBOX", "b4"));
+    }
+  }
+
+  @Test
+  void filesBringNothingBackAfterARestoreOrADeletionUnlessAsked() throws IOException {
+    String message = "From a@b.example Mon Jan  1 00:00:00 2024\nSubject: %s\n\ntext\n\n";
+    Path directory = Files.createDirectory(files.resolve("mbox"));
+    Files.writeString(directory.resolve("Old.mbox"), message.formatted("o"));
+    Files.writeString(directory.resolve("Work.mbox"), message.formatted("w"));
+    Files.writeString(
+        directory.resolve("Bills.mbox"),
+        message.formatted("deleted") + message.formatted("moved") + message.formatted("stays"));
+    CommandRun.of(node, "import", "mbox", user, directory).succeeded();
+    here("DELETE Old", "RENAME Work Jobs");
+    here("SELECT Bills", "MOVE 2 Drafts", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE");
+    backUp();
+    removeAndRestore();
+
+    CommandRun.of(node, "import", "mbox", user, directory).succeeded();
+    assertThat(mail()).isEqualTo(Map.of("Bills", "stays", "Drafts", "moved", "Jobs", "w"));
+
+    CommandRun.of(node, "import", "mbox", user, directory, "--again").succeeded();
+    assertThat(mail()).containsEntry("Old", "o");
+  }
+
+  @Test
   void afterARestoreAnImportContinuesFromTheBackup() throws IOException {
     add("", "a", "filed", "moved");
     add("Bills", "b");
@@ -463,6 +526,8 @@ final class TidyingImportTest {
       CommandRun restored = restore("--to-new-owner");
       assertThat(restored.out() + restored.err())
           .contains("the record of imported messages and folders, because some mail was not");
+      assertThat(CommandRun.of(node, "import", "maildir", user, old.home).err())
+          .contains("has not finished");
     }
   }
 

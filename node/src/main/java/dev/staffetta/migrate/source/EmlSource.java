@@ -38,6 +38,11 @@ public final class EmlSource implements MailSource {
   }
 
   @Override
+  public String name() {
+    return path.toAbsolutePath().normalize().toString();
+  }
+
+  @Override
   public List<Folder> folders() throws IOException {
     Path root = SourceFiles.root(path);
     filesByFolder.clear();

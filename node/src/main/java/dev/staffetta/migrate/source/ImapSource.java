@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * so nothing changes there. Shared folders and those of other users are left out.
  */
 public final class ImapSource implements MailSource {
+  private final String name;
   private final ImapConnection connection;
   private final boolean copiesPerLabel;
   private final Consumer<String> noticePrinter;
@@ -47,9 +48,15 @@ public final class ImapSource implements MailSource {
       boolean copiesPerLabel,
       Consumer<String> noticePrinter,
       Backoff.Sleeper sleeper) {
+    this.name = login.user() + " at " + server;
     this.connection = new ImapConnection(server, login, new Backoff(sleeper, noticePrinter));
     this.copiesPerLabel = copiesPerLabel;
     this.noticePrinter = noticePrinter;
+  }
+
+  @Override
+  public String name() {
+    return name;
   }
 
   @Override

@@ -12,6 +12,9 @@ import java.util.function.ObjLongConsumer;
 
 /** The mail of one account on another server or in files. Used by one thread. */
 public interface MailSource extends Closeable {
+  /** Where the mail is. The cluster stores its hash, to tell an account's sources apart. */
+  String name();
+
   /** Lists the folders. */
   List<Folder> folders() throws IOException;
 
@@ -157,6 +160,9 @@ public interface MailSource extends Closeable {
     default ItemReader withImapFingerprints(ObjLongConsumer<Item> action) {
       return this;
     }
+
+    /** Passes on only those fingerprints, except of messages that cannot be read. */
+    default void readImapFingerprints(List<Item> items, ObjLongConsumer<Item> action) {}
   }
 
   /** Receives the messages that a reader reads. */

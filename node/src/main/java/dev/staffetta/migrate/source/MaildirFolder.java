@@ -200,6 +200,17 @@ final class MaildirFolder implements MailSource.ItemReader {
     return (items, headerOnly, sink) -> readAll(items, sink, action);
   }
 
+  @Override
+  public void readImapFingerprints(List<Item> items, ObjLongConsumer<Item> action) {
+    for (Item item : items) {
+      try (DecodedFile file = open(item.location())) {
+        action.accept(item, copy(item, file.stream(), OutputStream.nullOutputStream()));
+      } catch (IOException e) {
+        // The attempt to import the message reports it.
+      }
+    }
+  }
+
   private void readAll(
       List<Item> items, MailSource.ItemSink sink, ObjLongConsumer<Item> imapFingerprints) {
     for (Item item : items) {

@@ -42,6 +42,11 @@ public final class MaildirSource implements MailSource {
   }
 
   @Override
+  public String name() {
+    return path.toAbsolutePath().normalize().toString();
+  }
+
+  @Override
   public List<Folder> folders() throws IOException {
     Path root = SourceFiles.root(path);
     problems.clear();

@@ -64,6 +64,11 @@ public final class MboxSource implements MailSource {
   }
 
   @Override
+  public String name() {
+    return path.toAbsolutePath().normalize().toString();
+  }
+
+  @Override
   public List<Folder> folders() throws IOException {
     Path root = SourceFiles.root(path);
     channels.close();

@@ -66,9 +66,11 @@ public final class AccountImport {
     try (source) {
       destination.requireAccount();
       loadLedger();
-      Map<String, PendingExpunge> pendingExpunges = importAll(source, true);
+      ImportOrigins origins = new ImportOrigins(ledger, source.name());
+      Map<String, PendingExpunge> pendingExpunges = importAll(source, origins, true);
+
       if (!pendingExpunges.isEmpty()) {
-        expunge(source, pendingExpunges);
+        expunge(source, origins, pendingExpunges);
       }
     } catch (IOException e) {
       report.error(SourceText.reason(e));
@@ -93,10 +95,11 @@ public final class AccountImport {
    * A message that a folder no longer has may have moved to another. So nothing is expunged unless
    * all folders were imported completely, and again after the message was found missing.
    */
-  private void expunge(MailSource source, Map<String, PendingExpunge> pendingExpunges)
+  private void expunge(
+      MailSource source, ImportOrigins origins, Map<String, PendingExpunge> pendingExpunges)
       throws IOException, DestinationException, InterruptedException {
     Map<String, PendingExpunge> stillGone =
-        report.hasErrors() || excludesArchivedMail ? Map.of() : importAll(source, false);
+        report.hasErrors() || excludesArchivedMail ? Map.of() : importAll(source, origins, false);
     if (report.hasErrors() || excludesArchivedMail) {
       report.notice(
           "nothing is expunged, because "
@@ -105,10 +108,25 @@ public final class AccountImport {
     }
     for (Map.Entry<String, PendingExpunge> folder : stillGone.entrySet()) {
       if (pendingExpunges.containsKey(folder.getKey())) {
-        PendingExpunge confirmed =
-            folder.getValue().confirmedBy(pendingExpunges.get(folder.getKey()));
+        PendingExpunge gone = folder.getValue().confirmedBy(pendingExpunges.get(folder.getKey()));
+        PendingExpunge confirmed = gone.only(origins::isOwn);
+        if (confirmed.messages().size() < gone.messages().size()) {
+          report.notice(
+              folder.getKey()
+                  + ": mail from another source with the same UIDVALIDITY is not expunged");
+        }
         // First, so that a failure in between cannot keep a message from returning.
-        ledger.removeCopies(confirmed.place(), confirmed.fingerprints());
+        if (source.showsMoves()) {
+          ledger.removeCopies(confirmed.place(), confirmed.fingerprints());
+        } else {
+          confirmed
+              .fingerprints()
+              .distinct()
+              .forEach(
+                  one ->
+                      ledger.removeCopies(
+                          ImportLedger.Place.KEPT, ledger.inFolder(folder.getKey(), one), 1));
+        }
         runWithRetries(node -> ledger.save(node, report));
         runWithRetries(confirmed::run);
         report.addExpunged(confirmed.messages().size());
@@ -117,7 +135,8 @@ public final class AccountImport {
   }
 
   /** Imports all folders and returns the pending expunges by folder name. */
-  private Map<String, PendingExpunge> importAll(MailSource source, boolean isFirstPass)
+  private Map<String, PendingExpunge> importAll(
+      MailSource source, ImportOrigins origins, boolean isFirstPass)
       throws IOException, DestinationException, InterruptedException {
     List<FolderNames.Named> folders =
         FolderNames.assign(source.folders(), options.inbox()).stream()
@@ -133,6 +152,7 @@ public final class AccountImport {
             options,
             report,
             ledger,
+            origins,
             mapping,
             duplicates,
             new MoveDetector(ledger, options.limits()),
@@ -169,6 +189,8 @@ public final class AccountImport {
       }
       done += named.folder().weight() + 1;
     }
+    origins.conclude(pass.moves()::isListed);
+    runWithRetries(node -> ledger.save(node, report));
     source.problems().forEach(report::error);
     HashBag absent = pass.moves().absent();
     pendingExpunges.replaceAll((name, pending) -> pending.sparing(absent));

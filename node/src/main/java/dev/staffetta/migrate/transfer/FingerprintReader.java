@@ -4,7 +4,9 @@ import com.google.common.base.Suppliers;
 import dev.staffetta.migrate.source.MailSource;
 import dev.staffetta.migrate.source.MailSource.Item;
 import dev.staffetta.migrate.transfer.ImportPlan.Identity;
+import dev.staffetta.model.MessageOriginal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ final class FingerprintReader {
   private static final int FIRST_BATCH_SIZE = 2000;
 
   private final Map<Identity, Long> fetched = new HashMap<>();
+  private final Map<Long, Long> counted = new HashMap<>();
   private final ImportLedger ledger;
   private Optional<IOException> failure = Optional.empty();
   private long maxFetched;
@@ -80,11 +83,50 @@ final class FingerprintReader {
         .orElse(overImap);
   }
 
-  List<Item> addTo(List<Item> items, ImportRecords records) {
-    Map<Identity, Long> known = new HashMap<>(fetched);
+  /** Gives the files of a Maildir the fingerprints under which they were imported over IMAP. */
+  List<Item> asCounted(MailSource.ItemReader reader, List<Item> items, ImportRecords records) {
+    List<Item> unknown =
+        items.stream()
+            .filter(item -> !ledger.wasEmpty() && item.original().fingerprint() != 0)
+            .filter(item -> !ledger.wasCounted(item.original().fingerprint()))
+            .filter(item -> !counted.containsKey(item.original().fingerprint()))
+            .toList();
+    Map<Identity, Long> recorded = unknown.isEmpty() ? Map.of() : fingerprintsOf(records);
+    List<Item> unrecorded = new ArrayList<>();
+    for (Item item : unknown) {
+      MessageOriginal original = item.original();
+      if (original.uid() != 0 && recorded.containsKey(Identity.of(original))) {
+        counted.put(original.fingerprint(), recorded.get(Identity.of(original)));
+      } else {
+        unrecorded.add(item);
+      }
+    }
+    reader.readImapFingerprints(
+        unrecorded,
+        (item, overImap) -> {
+          long own = item.original().fingerprint();
+          counted.put(own, ledger.wasCounted(overImap) ? overImap : own);
+        });
+    return items.stream()
+        .map(
+            item ->
+                Optional.ofNullable(counted.get(item.original().fingerprint()))
+                    .map(known -> item.with(item.original().withFingerprint(known)))
+                    .orElse(item))
+        .toList();
+  }
+
+  private static Map<Identity, Long> fingerprintsOf(ImportRecords records) {
+    Map<Identity, Long> known = new HashMap<>();
     records.byUid().values().stream()
         .filter(record -> record.fingerprint() != 0)
         .forEach(record -> known.put(Identity.of(record), record.fingerprint()));
+    return known;
+  }
+
+  List<Item> addTo(List<Item> items, ImportRecords records) {
+    Map<Identity, Long> known = fingerprintsOf(records);
+    fetched.forEach(known::putIfAbsent);
     return items.stream()
         .map(
             item ->

@@ -168,6 +168,31 @@ final class FolderImport {
         : List.of();
   }
 
+  /** The messages that the folder here has no record of, and that are no further copies. */
+  private Set<Item> importedBefore(Comparison comparison) {
+    if (pass.followsMoves() || options.importsAgain()) {
+      return pass.moves().movedAmong(source.name(), place(), candidatesForMoves(comparison));
+    }
+    comparison.records().byUid().values().forEach(record -> countInFolder(record.fingerprint()));
+    return plan(comparison, comparison.items(), NOT_OPENED).missing().stream()
+        .filter(item -> isCountedInFolder(item.original().fingerprint()))
+        .collect(Collectors.toSet());
+  }
+
+  private void countInFolder(long fingerprint) {
+    if (fingerprint != 0 && !isCountedInFolder(fingerprint)) {
+      pass.ledger()
+          .addCopies(
+              ImportLedger.Place.KEPT, pass.ledger().inFolder(source.name(), fingerprint), 1);
+    }
+  }
+
+  private boolean isCountedInFolder(long fingerprint) {
+    return pass.ledger()
+            .copies(ImportLedger.Place.KEPT, pass.ledger().inFolder(source.name(), fingerprint))
+        > 0;
+  }
+
   private boolean mayHave(HashBag fingerprints, Set<Long> dates) {
     return source.folder().opener().isPresent()
         && (lastAttempt.isPresent() || target().mailbox().isPresent() || wasDeletedHere())
@@ -210,7 +235,8 @@ final class FolderImport {
       reader.throwIfFailed();
       unreadDates = HashBag.of(byNeed.get(false).stream().mapToLong(FolderImport::dateOf));
     }
-    List<Item> items = reader.addTo(listing.items(), records);
+    List<Item> items =
+        reader.addTo(reader.asCounted(listing.reader(), listing.items(), records), records);
     observe(new Comparison(listing, items, listing.coverage(), records));
   }
 
@@ -250,10 +276,13 @@ final class FolderImport {
     List<Item> items = uidlStrategy.assign(listing).stream().map(this::sanitize).toList();
     ImportRecords records = records(destination, items.size());
     if (updatesIdentities()) {
+      items = fingerprintReader.asCounted(listing.reader(), items, records);
       fingerprintReader.fetch(listing.reader(), items, records);
       items = fingerprintReader.addTo(items, records);
     }
-    if (pass.followsMoves() && target().mailbox().isEmpty() && !options.importsAgain()) {
+    if ((pass.followsMoves() || wasDeletedHere())
+        && target().mailbox().isEmpty()
+        && !options.importsAgain()) {
       pass.mapping().findRenamed(source, items, destination);
       records = records(destination, items.size());
     }
@@ -283,8 +312,7 @@ final class FolderImport {
       throws IOException, DestinationException {
     MailSource.Listing listing = comparison.listing();
     Map<Long, MessageOriginal> imported = comparison.records().byUid();
-    Set<Item> moved =
-        pass.moves().movedAmong(source.name(), place(), candidatesForMoves(comparison));
+    Set<Item> moved = importedBefore(comparison);
     List<Item> items = comparison.items().stream().filter(item -> !moved.contains(item)).toList();
     if (pass.followsMoves() && source.folder().kind() != MailSource.Kind.ORDINARY) {
       observeAsView(comparison.records());
@@ -296,7 +324,7 @@ final class FolderImport {
     if (isLastBatch && !moved.isEmpty()) {
       notice(
           (moved.size() == 1 ? "1 message was" : moved.size() + " messages were")
-              + " imported before, and moved or deleted since on either side; not imported again");
+              + " imported before, and moved or deleted since on either side; not imported without --again");
     }
     // A later batch may show that the folder is a renamed one.
     boolean isOnDemand = target().isOnDemand() || (!isLastBatch && target().mailbox().isEmpty());
@@ -332,6 +360,9 @@ final class FolderImport {
         target.status(),
         listing.uidValidity(),
         !imported.isEmpty());
+    plan.missing().forEach(item -> pass.origins().claim(item.original()));
+    plan.changes().forEach(change -> pass.origins().claim(change.now().orElseThrow().toOriginal()));
+    pass.ledger().save(destination, report);
     target = upload(destination, target, listing, plan, progress);
     fingerprintReader.throwIfFailed();
     for (List<MessageChange> batch : Lists.partition(plan.changes(), CHANGES_PER_REQUEST)) {
@@ -347,6 +378,7 @@ final class FolderImport {
                     .mapToLong(change -> change.now().orElseThrow().fingerprint())));
     if (isLastBatch) {
       destination.finish(target, folder);
+      observeOrigins(comparison, plan);
       if (options.expunges()) {
         prepareExpunge(target.mailbox(), folder, plan, comparison);
       }
@@ -363,6 +395,20 @@ final class FolderImport {
         && listing.items().stream().anyMatch(item -> item.original().fingerprint() == 0)) {
       pass.moves().addAbsent(HashBag.of(messages.stream().mapToLong(PendingExpunge::dateHash)));
     }
+  }
+
+  private void observeOrigins(Comparison comparison, ImportPlan plan) {
+    HashBag gone = HashBag.of(plan.gone().stream().mapToLong(Long::longValue));
+    comparison
+        .records()
+        .byUid()
+        .forEach(
+            (uid, record) -> {
+              if (record.uidValidity() != 0
+                  && record.uidValidity() == comparison.listing().uidValidity()) {
+                pass.origins().observe(record, !gone.contains(uid));
+              }
+            });
   }
 
   private void prepareExpunge(
@@ -539,6 +585,8 @@ final class FolderImport {
       } else if (pass.followsMoves()) {
         HashBag stored = uploader.storedFingerprints();
         stored.distinct().forEach(one -> pass.ledger().addCopies(place, one, stored.count(one)));
+      } else {
+        uploader.storedFingerprints().distinct().forEach(this::countInFolder);
       }
     }
   }

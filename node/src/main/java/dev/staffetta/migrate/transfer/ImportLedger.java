@@ -53,7 +53,9 @@ final class ImportLedger {
     /** Half of the fingerprint under which a message was imported from a Maildir. */
     LINK,
     /** There are links. */
-    HAS_LINKS
+    HAS_LINKS,
+    /** A message of a file, in the folder that the file is named for. */
+    FILED
   }
 
   /** Copies in Junk and Trash are counted apart, since they will be deleted unseen. */
@@ -78,6 +80,7 @@ final class ImportLedger {
   private HashBag marks = HashBag.EMPTY;
   private int storedCount;
   private boolean isAvailable;
+  private boolean wasEmpty = true;
 
   /** Imports with another folder for INBOX are taken for those of another source. */
   ImportLedger(ImportOptions options) {
@@ -95,11 +98,22 @@ final class ImportLedger {
         });
     marks = HashBag.of(stored.build());
     storedCount = marks.size();
+    wasEmpty = storedCount == 0;
     isAvailable = true;
   }
 
   boolean isAvailable() {
     return isAvailable;
+  }
+
+  /** Whether this is the account's first import. */
+  boolean wasEmpty() {
+    return wasEmpty;
+  }
+
+  /** The key that counts a message of a file, since its fingerprint holds only in its folder. */
+  long inFolder(String sourceFolder, long fingerprint) {
+    return mark(Fact.FILED, hashOf(sourceFolder), fingerprint);
   }
 
   /** Stores what was added since the last call. A full ledger does not stop the import. */
@@ -205,7 +219,7 @@ final class ImportLedger {
         .map(mark -> mark & LOW_HALF);
   }
 
-  private boolean wasCounted(long fingerprint) {
+  boolean wasCounted(long fingerprint) {
     return has(mark(Fact.IMPORTED, fingerprint, 1)) || has(mark(Fact.DISCARDED, fingerprint, 1));
   }
 
@@ -234,11 +248,11 @@ final class ImportLedger {
     }
   }
 
-  private boolean has(long mark) {
+  boolean has(long mark) {
     return marks.contains(mark) || unmerged.contains(mark);
   }
 
-  private void add(long mark) {
+  void add(long mark) {
     if (!isAvailable || has(mark)) {
       return;
     }

@@ -9,6 +9,7 @@ record ImportPass(
     ImportOptions options,
     ImportReport report,
     ImportLedger ledger,
+    ImportOrigins origins,
     FolderMapping mapping,
     DuplicateFilter duplicates,
     MoveDetector moves,

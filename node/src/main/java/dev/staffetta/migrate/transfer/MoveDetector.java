@@ -73,6 +73,11 @@ final class MoveDetector {
     absent = absent.plus(fingerprints);
   }
 
+  /** Whether any folder that was observed has a message. */
+  boolean isListed(long fingerprint) {
+    return observations.values().stream().anyMatch(seen -> seen.listed().contains(fingerprint));
+  }
+
   /** What must not be expunged from any folder, because that may be the last copy. */
   HashBag absent() {
     return absent;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Imported messages of a folder that its source no longer has.
@@ -31,6 +32,11 @@ record PendingExpunge(
   PendingExpunge confirmedBy(PendingExpunge earlier) {
     return new PendingExpunge(
         mailbox, folder, place, Maps.filterKeys(messages, earlier.messages()::containsKey), absent);
+  }
+
+  PendingExpunge only(Predicate<MessageOriginal> isWanted) {
+    return new PendingExpunge(
+        mailbox, folder, place, Maps.filterValues(messages, isWanted::test), absent);
   }
 
   /** Leaves the messages with these fingerprints or {@linkplain #dateHash dates} in the folder. */
