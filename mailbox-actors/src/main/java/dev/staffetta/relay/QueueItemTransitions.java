@@ -25,6 +25,8 @@ final class QueueItemTransitions {
   /** {@link ThrottledMailExpiry} finds a waiting item within this time of its expiry. */
   private static final Duration MAX_EXPIRY_DELAY = Duration.ofHours(1);
 
+  private static final int MAX_LOCAL_DOUBLINGS = 20;
+
   /** The reply recorded when an administrator bounces or cancels a message. */
   static final RemoteReply REMOVED_BY_ADMIN =
       new RemoteReply(0, "5.7.0", "removed from the queue by an administrator");
@@ -195,12 +197,12 @@ final class QueueItemTransitions {
           .withNext(failures, now, item.isWarned(), false);
     }
     boolean warns = !item.isWarned() && schedule.isDelayWarningDue(destination, accepted, now);
-    QueueItem later =
-        item.withNext(
-            failures,
-            schedule.next(destination, failures, accepted, now, random),
-            item.isWarned() || warns,
-            isDestinationAtFault);
+    Instant next = schedule.next(destination, failures, accepted, now, random);
+    if (LocalCopy.onRoute(item.mail().routeName()).isPresent()) {
+      // The usual cause is a failover, which is over in seconds.
+      next = Comparators.min(next, now.plusSeconds(1L << Math.min(failures, MAX_LOCAL_DOUBLINGS)));
+    }
+    QueueItem later = item.withNext(failures, next, item.isWarned() || warns, isDestinationAtFault);
     return warns
         ? later.withRecipients(r -> r.isWaiting() ? r.withPendingDsn(PendingDsn.DELAY) : r)
         : later;

@@ -98,7 +98,13 @@ class ArchiveFailoverTest {
       }
 
       MailboxId inbox = MailboxId.inboxOf(archive);
-      List<ContentId> copies = await(mail.mailboxes().contents(inbox, UidSet.ALL, 10 * MESSAGES));
+      // Copies that the archive could not take during the failover wait in the queue.
+      List<ContentId> copies =
+          Awaitility.await()
+              .atMost(MailCluster.timeout())
+              .until(
+                  () -> await(mail.mailboxes().contents(inbox, UidSet.ALL, 10 * MESSAGES)),
+                  found -> found.size() > MESSAGES);
       assertThat(await(mail.contents().summaries(archive, copies)))
           .extracting(summary -> summary.envelope().subject().orElseThrow())
           .doesNotHaveDuplicates()

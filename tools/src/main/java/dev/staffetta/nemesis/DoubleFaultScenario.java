@@ -264,6 +264,9 @@ final class DoubleFaultScenario implements Scenario {
         new SearchLoad(node, context.scene(), 0).searchAll(account);
       }
     }
+    Await.within(
+        LIMIT,
+        () -> ArchiveProof.isComplete(context.scene(), cluster.addresses().get(0), archivedFrom));
     int copies = ArchiveProof.check(context.scene(), cluster.addresses().get(0), archivedFrom);
     List<Violation> violations = new ArrayList<>(context.settle());
     out.accept(

@@ -7,6 +7,7 @@ import dev.staffetta.nemesis.history.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Checks that the domain's archive has one copy of each message that SMTP has accepted. */
 public final class ArchiveProof {
@@ -19,8 +20,27 @@ public final class ArchiveProof {
 
   private ArchiveProof() {}
 
+  /** Whether no copy is missing. Those made during an outage wait in the queue for a while. */
+  public static boolean isComplete(RoundContext round, NodeAddress node, long fromNanos)
+      throws IOException {
+    Multiset<String> copies = copies(round, node);
+    return deliveries(round)
+        .noneMatch(delivery -> isDue(delivery, fromNanos) && !copies.contains(delivery.token()));
+  }
+
   /** Complains to the round's recorder, and returns the number of copies. */
   public static int check(RoundContext round, NodeAddress node, long fromNanos) throws IOException {
+    Multiset<String> copies = copies(round, node);
+    for (Operation.Delivery delivery : deliveries(round).toList()) {
+      int count = copies.count(delivery.token());
+      if (count > 1 || (count == 0 && isDue(delivery, fromNanos))) {
+        round.recorder().complain("the archive", node.name(), count + " copies of " + delivery);
+      }
+    }
+    return copies.size();
+  }
+
+  private static Multiset<String> copies(RoundContext round, NodeAddress node) throws IOException {
     Multiset<String> copies = HashMultiset.create();
     try (ImapClient imap = new ImapClient(node.ports().imap(), RoundContext.REPLY_DEADLINE)) {
       imap.login(ACCOUNT, round.password());
@@ -29,17 +49,17 @@ public final class ArchiveProof {
         TOKEN.matcher(report).results().forEach(found -> copies.add(found.group(1)));
       }
     }
-    for (Operation operation : round.recorder().history().operations()) {
-      if (operation instanceof Operation.Delivery delivery
-          && delivery.attempt().client().startsWith("smtp")) {
-        int count = copies.count(delivery.token());
-        boolean isDue =
-            delivery.attempt().isDone() && delivery.attempt().span().began() > fromNanos;
-        if (count > 1 || (count == 0 && isDue)) {
-          round.recorder().complain("the archive", node.name(), count + " copies of " + delivery);
-        }
-      }
-    }
-    return copies.size();
+    return copies;
+  }
+
+  private static Stream<Operation.Delivery> deliveries(RoundContext round) {
+    return round.recorder().history().operations().stream()
+        .filter(Operation.Delivery.class::isInstance)
+        .map(Operation.Delivery.class::cast)
+        .filter(delivery -> delivery.attempt().client().startsWith("smtp"));
+  }
+
+  private static boolean isDue(Operation.Delivery delivery, long fromNanos) {
+    return delivery.attempt().isDone() && delivery.attempt().span().began() > fromNanos;
   }
 }
