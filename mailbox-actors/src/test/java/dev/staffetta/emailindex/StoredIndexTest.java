@@ -73,14 +73,12 @@ class StoredIndexTest {
   }
 
   @Test
-  void aNewAccountWithTheSameKeyInheritsNothing() {
+  void aNewAccountWithTheSameAddressInheritsNothing() {
     AccountId old = indexedAccount("reused@example.com", 1000);
     ContentId oldEmail = firstEmail(old);
     await(running.mail().directory().removeAccount(old));
 
     AccountId successor = indexedAccount(old.address(), 2);
-
-    assertThat(successor.key()).isEqualTo(old.key());
 
     assertThat(
             await(

@@ -46,9 +46,9 @@ class ReplicaMailboxReaderTest {
               .containsExactlyInAnyOrderElementsOf(contentsOfEntities(running, alice));
           assertSavedAsInEntity(running, MailboxId.inboxOf(alice));
         }
-        // The next account of this address continues the same journals, from UID 1.
+
         await(running.mail().directory().removeAccount(alice));
-        running.account(alice.address());
+        alice = running.account(alice.address());
       }
     }
   }

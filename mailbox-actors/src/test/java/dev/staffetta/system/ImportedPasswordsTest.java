@@ -143,7 +143,14 @@ class ImportedPasswordsTest {
       logIn(running, alice.address(), "third");
       assertThatThrownBy(() -> logIn(running, alice.address(), "first"))
           .hasStackTraceContaining("password is wrong");
-      assertThat(await(running.mail().folders().tree(alice)).folders()).hasSize(6);
+      assertThat(
+              await(
+                      running
+                          .mail()
+                          .folders()
+                          .tree(await(accounts.requireAccount(alice.mailAddress()))))
+                  .folders())
+          .hasSize(6);
     }
   }
 

@@ -566,10 +566,14 @@ class MailSystemTest {
     assertThat(await(mail().directory().accounts("example.com"))).doesNotContain(account);
     assertRefused(mail().mailboxes().view(inbox), Refusal.Code.NONEXISTENT);
     assertRefused(mail().directory().removeAccount(account), Refusal.Code.NONEXISTENT);
-    await(mail().directory().addAccount(account, "again"));
-    assertThat(view(inbox).messages().size()).isZero();
-    assertThat(view(inbox).uidValidity()).isGreaterThan(uidValidity);
-    assertThat(running.append(inbox, "b\r\n").uid()).isEqualTo(1);
+    AccountId next = running.account(account.address());
+    MailboxId nextInbox = MailboxId.inboxOf(next);
+    assertThat(next.key())
+        .as("which daily limits and contents belong to")
+        .isNotEqualTo(account.key());
+    assertThat(view(nextInbox).messages().size()).isZero();
+    assertThat(running.append(nextInbox, "b\r\n").uid()).isEqualTo(1);
+    assertThat(view(nextInbox).uidValidity()).isGreaterThan(uidValidity);
   }
 
   @Test

@@ -59,9 +59,15 @@ class Pop3DialoguesTest {
   @BeforeEach
   void fillMaildrop() {
     MailSystem mail = running.mail();
-    mail.directory().removeAccount(ALICE).toCompletableFuture().join();
+    mail.directory()
+        .requireAccount(ALICE.mailAddress())
+        .thenCompose(mail.directory()::removeAccount)
+        .toCompletableFuture()
+        .join();
     mail.directory().addAccount(ALICE, "secret").toCompletableFuture().join();
-    MailboxId inbox = MailboxId.inboxOf(ALICE);
+    MailboxId inbox =
+        MailboxId.inboxOf(
+            mail.directory().requireAccount(ALICE.mailAddress()).toCompletableFuture().join());
     first = running.append(inbox, Pop3Fixture.FIRST);
     second = running.append(inbox, Pop3Fixture.SECOND);
   }

@@ -61,9 +61,7 @@ public final class RunningMailSystem implements AutoCloseable {
   private static final String CHEAP_PASSWORDS =
       "accounts.passwords { memory = 64 KiB, passes = 1 }\n";
 
-  /**
-   * A setting: deletions are final, and a removed account's key goes to the next of its address.
-   */
+  /** A setting: deletions are final. */
   public static final String NO_UNDELETE = "mailboxes.undelete.retention = 0";
 
   /** The number of destinations that get their own metric label. */
@@ -191,7 +189,7 @@ public final class RunningMailSystem implements AutoCloseable {
         .exceptionally(e -> null)
         .join();
     await(mail.directory().addAccount(account, "secret of " + address));
-    return account;
+    return await(mail.directory().requireAccount(account.mailAddress()));
   }
 
   /** An IMAP session in memory, logged in to an account that {@link #account} made. */

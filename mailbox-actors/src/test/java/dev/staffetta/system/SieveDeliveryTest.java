@@ -323,10 +323,10 @@ class SieveDeliveryTest {
     deliver("gone", "brief");
     assertThat(messages("brief", "INBOX").size()).isZero();
     await(running.mail().directory().removeAccount(first));
-    running.account("brief@example.com");
+    AccountId next = running.account("brief@example.com");
     deliver("here", "brief");
     assertThat(messages("brief", "INBOX").size()).isEqualTo(1);
-    assertThat(await(running.mail().scripts().all(first))).isEqualTo(SieveScripts.NONE);
+    assertThat(await(running.mail().scripts().all(next))).isEqualTo(SieveScripts.NONE);
   }
 
   @Test
@@ -947,8 +947,8 @@ class SieveDeliveryTest {
   }
 
   private MessageTable messages(String name, String folder) {
-    MailboxId mailbox =
-        await(running.mail().folders().tree(id(name))).mailbox(folder).orElseThrow();
+    AccountId account = await(running.mail().directory().requireAccount(id(name).mailAddress()));
+    MailboxId mailbox = await(running.mail().folders().tree(account)).mailbox(folder).orElseThrow();
     return await(running.mail().mailboxes().view(mailbox)).messages();
   }
 

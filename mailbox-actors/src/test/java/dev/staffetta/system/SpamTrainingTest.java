@@ -211,9 +211,9 @@ class SpamTrainingTest {
           .matches(SpamVerdictExplainer.VerdictExplanation::isJunk);
 
       await(running.mail().directory().removeAccount(alice));
-      await(running.mail().directory().addAccount(alice, "another's"));
-      deliver(running.mail(), alice, answer);
-      assertThat(explained(running, alice))
+      AccountId next = running.account(alice.address());
+      deliver(running.mail(), next, answer);
+      assertThat(explained(running, next))
           .matches(why -> !why.isOwn())
           .matches(why -> !why.isJunk());
     }

@@ -1,7 +1,6 @@
 package dev.staffetta.domain.account;
 
 import dev.staffetta.account.Account;
-import dev.staffetta.account.AccountCommand;
 import dev.staffetta.account.RenameHistory;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.entity.DomainCommand;
@@ -62,9 +61,9 @@ public final class AccountRegistrar {
   public record Listed(AccountId account, boolean isNew) {}
 
   /**
-   * Lists a new account, unless its address is listed already. Its key is its address, unless a
-   * renamed or recoverable account has that key, an erasure reserves it, or an earlier account was
-   * renamed to the address. A fresh key makes the new account refuse older access tokens.
+   * Lists a new account, unless its address is listed already. Its key is its address, unless an
+   * earlier account had that key or was renamed to the address. With a fresh key the new account
+   * inherits nothing, and refuses older access tokens.
    */
   public CompletionStage<Listed> listNew(String address) {
     return listUnlessListed(address)
@@ -122,32 +121,14 @@ public final class AccountRegistrar {
       return add(plain).thenApply(isNew -> new Listed(plain, isNew));
     }
     return isKeyUnused(plain)
-        .thenCompose(isUnused -> isUnused ? listAtUnusedKey(plain) : listAtUsedAddress(plain));
+        .thenCompose(
+            isUnused -> isUnused ? listAtUnusedKey(plain) : listOrFind(plain.withFreshKey()));
   }
 
   private CompletionStage<Listed> listAtUnusedKey(AccountId plain) {
     return renames
         .hasRenameTo(plain)
         .thenCompose(hadUser -> listOrFind(hadUser ? plain.withFreshKey() : plain));
-  }
-
-  /** Only an account that its domain has accepted may end the sweep after the key's last owner. */
-  private CompletionStage<Listed> listAtUsedAddress(AccountId plain) {
-    return isKeyReusable(plain)
-        .thenCompose(isReusable -> listOrFind(isReusable ? plain : plain.withFreshKey()))
-        .thenCompose(
-            listed ->
-                listed.isNew() && listed.account().key().equals(plain.key())
-                    ? releaseOrReplace(listed)
-                    : CompletableFuture.completedStage(listed));
-  }
-
-  private CompletionStage<Listed> releaseOrReplace(Listed listed) {
-    return erasures
-        .release(listed.account().key())
-        .thenCompose(
-            isReleased ->
-                isReleased ? CompletableFuture.completedStage(listed) : replaceIfPurged(listed));
   }
 
   private CompletionStage<Listed> listOrFind(AccountId wanted) {
@@ -214,28 +195,5 @@ public final class AccountRegistrar {
     return store
         .getAtLeader(store.partitionOf(account.key()), List.of(history))
         .thenApply(values -> values.get(0).isEmpty());
-  }
-
-  private CompletionStage<Boolean> isKeyReusable(AccountId account) {
-    return domains
-        .shards()
-        .<AccountCommand, Boolean>ask(
-            domains.shards().entity(Account.TYPE, account.key()), AccountCommand.IsKeyFree::new)
-        .thenCompose(
-            isFree ->
-                isFree
-                    ? erasures.isReleasable(account.key())
-                    : CompletableFuture.completedStage(false))
-        .thenCompose(
-            isReleasable ->
-                isReleasable ? hasNoPendingRepair() : CompletableFuture.completedStage(false));
-  }
-
-  /** The repair of a point names accounts by their keys. A fresh key is always safe. */
-  private CompletionStage<Boolean> hasNoPendingRepair() {
-    return store
-        .outages()
-        .orRefuse(0, () -> store.getAtLeader(0, List.of(StoreKeys.pointRepairPending())))
-        .handle((values, failure) -> failure == null && values.get(0).isEmpty());
   }
 }

@@ -221,7 +221,7 @@ class ErasureLifecycleTest {
   }
 
   @Test
-  void anAccountsKeyIsUsedAgainOnlyIfNoRunCanBeLate() {
+  void anAccountsKeyIsNotUsedAgain() {
     AccountId once = node.addUsedAccount("once@keys.example", false);
     AccountId twice = node.addUsedAccount("twice@keys.example", false);
     await(node.mail.directory().removeAccount(once));
@@ -230,7 +230,7 @@ class ErasureLifecycleTest {
         delayOnce("groupware", resume, () -> node.mail.directory().removeAccount(twice));
     await(node.mail.erasures().tryFinish(twice.key()));
 
-    assertThat(addAgain(once).key()).isEqualTo(once.key());
+    assertThat(addAgain(once).key()).isNotEqualTo(once.key());
     assertThat(addAgain(twice).key()).isNotEqualTo(twice.key());
     resume.complete(null);
     await(removal);

@@ -57,6 +57,7 @@ public interface DirectoryContract extends PortsUnderTest {
     assertRefused(folders().tree(alice), Refusal.Code.NONEXISTENT);
     assertRefused(mailboxes().view(inbox), Refusal.Code.NONEXISTENT);
     await(directory().addAccount(alice, "secret"));
+    inbox = MailboxId.inboxOf(await(directory().requireAccount(alice.mailAddress())));
     assertThat(view(inbox).messages().isEmpty()).isTrue();
     append(inbox, "new");
     assertThat(view(inbox).messages().size()).isEqualTo(1);
@@ -80,7 +81,8 @@ public interface DirectoryContract extends PortsUnderTest {
         .containsExactly(new Alias(team, List.of(toBob)));
     assertThat(await(directory().forwards(bob.domain()))).isEmpty();
     await(directory().addAccount(alice, "secret"));
-    assertThat(await(directory().resolvesTo(team, alice))).isFalse();
+    assertThat(await(directory().resolvesTo(team, await(directory().requireAccount(toAlice)))))
+        .isFalse();
   }
 
   @Test

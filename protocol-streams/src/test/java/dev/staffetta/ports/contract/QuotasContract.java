@@ -68,6 +68,7 @@ public interface QuotasContract extends PortsUnderTest {
     await(directory().removeAccount(alice));
     assertRefused(directory().setQuota(alice, OptionalLong.of(5)), Refusal.Code.NONEXISTENT);
     await(directory().addAccount(alice, "secret"));
+    alice = await(directory().requireAccount(alice.mailAddress()));
     assertThat(quota(alice)).isEqualTo(new Quota(0, Quotas.UNLIMITED));
     await(directory().setQuota(alice, OptionalLong.of(10)));
     await(directory().setQuota(alice, OptionalLong.empty()));
