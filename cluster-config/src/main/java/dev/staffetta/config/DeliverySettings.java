@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param pause the delay between attempts
  * @param parallel the number of mailboxes that one message is delivered to concurrently
  * @param finishing how long the remaining recipients are retried once some have the message
- * @param forwardingKey the key for rewriting the senders of forwarded mail (SRS); if empty, they
- *     are not rewritten
+ * @param forwardingKey the key for rewriting the senders of forwarded mail (SRS); if empty, the
+ *     cluster generates one
  * @param maxReturnedBytes the largest message that is returned whole in a bounce
  */
 public record DeliverySettings(

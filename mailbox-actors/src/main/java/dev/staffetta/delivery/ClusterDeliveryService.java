@@ -123,20 +123,24 @@ public final class ClusterDeliveryService implements DeliveryService {
   public CompletionStage<Void> deliver(
       Envelope envelope, SpooledMessage message, MailClient client) {
     boolean isAutomatic = envelope.reversePath().isEmpty() && client.equals(MailClient.NONE);
-    return deliver(
-            envelope,
-            message,
-            client,
-            envelope
-                .options()
-                .submitter()
-                .map(account -> new Origin(Sender.of(account), Origin.Kind.SUBMISSION))
-                .or(() -> lookup.originOfReturnedBounce(envelope)),
-            Optional.empty(),
-            isAutomatic
-                ? DeliveryBudget.MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE
-                : DeliveryBudget.MAX_ADDRESSES,
-            UnaryOperator.identity())
+    return lookup
+        .originOfReturnedBounce(envelope)
+        .thenCompose(
+            returned ->
+                deliver(
+                    envelope,
+                    message,
+                    client,
+                    envelope
+                        .options()
+                        .submitter()
+                        .map(account -> new Origin(Sender.of(account), Origin.Kind.SUBMISSION))
+                        .or(() -> returned),
+                    Optional.empty(),
+                    isAutomatic
+                        ? DeliveryBudget.MAX_ADDRESSES_OF_AUTOMATIC_MESSAGE
+                        : DeliveryBudget.MAX_ADDRESSES,
+                    UnaryOperator.identity()))
         .thenCompose(done -> isAutomatic ? Stages.done() : feedback.onDelivered(envelope, message));
   }
 

@@ -3,6 +3,7 @@ package dev.staffetta.delivery;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
+import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Origin;
 import dev.staffetta.splitdelivery.SplitDelivery;
@@ -22,7 +23,7 @@ public record OutboundPlanner(
     ForwardingFallback fallback,
     SplitDelivery split,
     ListCopies listCopies,
-    SrsRewriter srs,
+    SrsKeys srsKeys,
     QueueSubmitter queues,
     Materializer materializer) {
 
@@ -75,11 +76,22 @@ public record OutboundPlanner(
       RelayHeaderInfo header) {
     ResolvedRecipients all = checked.recipients();
     return outboundCopy(mail, header)
-        .thenCompose(posted -> copiesByRoute(mail, all, forOldServers, origins, posted))
+        .thenCompose(
+            posted ->
+                srsFor(posted.envelope())
+                    .thenCompose(
+                        srs -> copiesByRoute(mail, all, forOldServers, origins, posted, srs)))
         .thenApply(copies -> copies.stream().map(copy -> queues.destination(mail, all, copy)))
         .thenApply(
             queued ->
                 new Plan(all, Stream.concat(queued, checked.destinations().stream()).toList()));
+  }
+
+  /** Submitted mail and reports keep their sender. */
+  private CompletionStage<SrsRewriter> srsFor(Envelope envelope) {
+    return envelope.options().submitter().isEmpty() && envelope.reversePath().isPresent()
+        ? srsKeys.forForwarding()
+        : srsKeys.withoutStore();
   }
 
   private CompletionStage<OutboundCopy> outboundCopy(
@@ -97,7 +109,8 @@ public record OutboundPlanner(
       ResolvedRecipients all,
       Set<MailAddress> forOldServers,
       Map<MailAddress, Origin> origins,
-      OutboundCopy posted) {
+      OutboundCopy posted,
+      SrsRewriter srs) {
     List<RelayedMessage> relayed = new ArrayList<>();
     CompletionStage<Void> done = DONE;
     for (Optional<DistributionList> list :

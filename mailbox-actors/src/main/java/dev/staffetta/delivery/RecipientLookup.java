@@ -28,7 +28,7 @@ import java.util.function.Function;
 public record RecipientLookup(
     RecipientResolver recipients,
     SplitDelivery split,
-    SrsRewriter srs,
+    SrsKeys srsKeys,
     DomainQuotas quotas,
     ForwardingQuota forwardingQuota,
     AdmissionControl admission,
@@ -57,9 +57,15 @@ public record RecipientLookup(
       Envelope envelope,
       Function<AddressResolution, CompletionStage<AddressResolution>> gate,
       Instant now) {
+    return srsSender(envelope.recipients(), now)
+        .thenCompose(sender -> resolve(envelope, gate, sender));
+  }
+
+  private CompletionStage<ResolvedRecipients> resolve(
+      Envelope envelope,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate,
+      Optional<MailAddress> sender) {
     List<MailAddress> addresses = envelope.recipients();
-    Optional<MailAddress> sender =
-        addresses.stream().flatMap(address -> srs.original(address, now).stream()).findAny();
     if (sender.isEmpty()) {
       return split.destinations(addresses, gate);
     }
@@ -75,22 +81,32 @@ public record RecipientLookup(
   }
 
   /** A bounce to an SRS address is forwarded on behalf of the domain that issued the address. */
-  Optional<Origin> originOfReturnedBounce(Envelope envelope) {
-    return envelope.recipients().stream()
-        .filter(
-            address ->
-                envelope.reversePath().isEmpty() && srs.isBoundToDomain(address, clock.instant()))
-        .findAny()
-        .map(address -> new Origin(Sender.ofDomain(address.domain()), Origin.Kind.FORWARD));
+  CompletionStage<Optional<Origin>> originOfReturnedBounce(Envelope envelope) {
+    return srsKeys
+        .forDecoding(envelope.recipients())
+        .thenApply(
+            srs ->
+                envelope.recipients().stream()
+                    .filter(
+                        address ->
+                            envelope.reversePath().isEmpty()
+                                && srs.isBoundToDomain(address, clock.instant()))
+                    .findAny()
+                    .map(
+                        address ->
+                            new Origin(Sender.ofDomain(address.domain()), Origin.Kind.FORWARD)));
   }
 
   /** Whether an address expands to at most {@code maxAddresses} alias and forwarding targets. */
   CompletionStage<Boolean> expandsWithin(MailAddress address, int maxAddresses) {
     DeliveryBudget budget = new DeliveryBudget(maxAddresses);
-    return split
-        .destinations(
-            List.of(srs.original(address, clock.instant()).orElse(address)),
-            found -> CompletableFuture.completedStage(budget.chargeTargets(List.of(), found)))
+    return srsSender(List.of(address), clock.instant())
+        .thenCompose(
+            sender ->
+                split.destinations(
+                    List.of(sender.orElse(address)),
+                    found ->
+                        CompletableFuture.completedStage(budget.chargeTargets(List.of(), found))))
         .handle(
             (all, failure) -> {
               if (failure != null && Refusal.of(failure).code() != Refusal.Code.LOOP) {
@@ -131,7 +147,26 @@ public record RecipientLookup(
 
   private CompletionStage<RecipientStatus> lookUp(
       MailAddress recipient, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
-    Optional<MailAddress> sender = srs.original(recipient, clock.instant());
+    return srsSender(List.of(recipient), clock.instant())
+        .thenCompose(sender -> lookUp(recipient, gate, sender));
+  }
+
+  /** The original sender, if one of the addresses is a valid SRS address. */
+  private CompletionStage<Optional<MailAddress>> srsSender(
+      List<MailAddress> addresses, Instant now) {
+    return srsKeys
+        .forDecoding(addresses)
+        .thenApply(
+            srs ->
+                addresses.stream()
+                    .flatMap(address -> srs.original(address, now).stream())
+                    .findAny());
+  }
+
+  private CompletionStage<RecipientStatus> lookUp(
+      MailAddress recipient,
+      Function<AddressResolution, CompletionStage<AddressResolution>> gate,
+      Optional<MailAddress> sender) {
     if (sender.isPresent()) {
       return statusOfTargets(sender.get(), gate)
           .thenApply(

@@ -93,6 +93,10 @@ public final class SrsRewriter {
     return fits ? new MailAddress(localPart, domain) : sender;
   }
 
+  static boolean hasSrsForm(MailAddress address) {
+    return rewrittenBefore(address).isPresent();
+  }
+
   /** The SRS0 address of the first forwarder; empty if the sender was never rewritten. */
   private static Optional<MailAddress> rewrittenBefore(MailAddress sender) {
     if (isRewritten(sender.localPart(), "SRS0")) {

@@ -37,7 +37,7 @@ import dev.staffetta.delivery.ScriptOutbox;
 import dev.staffetta.delivery.SenderNotifier;
 import dev.staffetta.delivery.SieveDelivery;
 import dev.staffetta.delivery.SieveFolderResolver;
-import dev.staffetta.delivery.SrsRewriter;
+import dev.staffetta.delivery.SrsKeys;
 import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.registry.DomainRemovals;
@@ -177,8 +177,7 @@ final class DeliveryServices {
             node.external().transport());
     BooleanSupplier hasOutcomes = node.upgradeGate().of(Feature.OUTBOUND_OUTCOMES);
     DomainQuotas quotas = accounts.limits.quotas;
-    SrsRewriter srs =
-        new SrsRewriter(settings.forwardingKey(), node.upgradeGate().of(Feature.SENDER_REPUTATION));
+    SrsKeys srs = new SrsKeys(settings.forwardingKey(), node.store(), hasOutcomes);
     QueueSelector selector =
         new QueueSelector(
             node.store(), storage.accountData, new DomainWitnesses(node.system())::isEnabled);

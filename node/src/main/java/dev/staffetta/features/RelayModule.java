@@ -7,6 +7,7 @@ import dev.staffetta.admin.feature.FeatureModule;
 import dev.staffetta.admin.mail.PoolRoutes;
 import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.admin.mail.ThrottleRoutes;
+import dev.staffetta.delivery.SrsKeys;
 import dev.staffetta.relay.QueueTables;
 import dev.staffetta.relay.pool.AddressPoolTables;
 import dev.staffetta.relay.pool.ClusterSockets;
@@ -28,6 +29,7 @@ public final class RelayModule implements FeatureModule {
     return ImmutableList.<Table<?, ?>>builder()
         .addAll(QueueTables.ALL)
         .addAll(AddressPoolTables.ALL)
+        .add(SrsKeys.GENERATED)
         .build();
   }
 

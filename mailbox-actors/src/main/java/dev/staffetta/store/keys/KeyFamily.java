@@ -164,6 +164,8 @@ public enum KeyFamily {
 
   /** The cluster's mode of abuse detection. */
   ABUSE_MODE(0x9B, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
+  /** The generated key of the Sender Rewriting Scheme. */
+  SRS_KEY(0x97, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
 
   /** {@code milliseconds (8), period (1), domain 0}: statistics that expire at that time. */
   DELIVERABILITY(

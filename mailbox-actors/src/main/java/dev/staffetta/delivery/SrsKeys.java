@@ -1,0 +1,99 @@
+package dev.staffetta.delivery;
+
+import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
+import dev.staffetta.store.Store;
+import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.CachedRow;
+import dev.staffetta.store.table.KeyCodec;
+import dev.staffetta.store.table.SingleRow;
+import dev.staffetta.store.table.Table;
+import dev.staffetta.store.table.ValueCodec;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Supplies the {@link SrsRewriter} with the cluster's key: the configured one, or else one that is
+ * generated for the first forwarded message and stored in partition 0. Thread-safe.
+ */
+public final class SrsKeys {
+  public static final Table<SingleRow, String> GENERATED =
+      Table.of("SRS key", KeyFamily.SRS_KEY, KeyCodec.singleRow(), ValueCodec.TEXT);
+
+  private static final Logger log = LoggerFactory.getLogger(SrsKeys.class);
+
+  private final String configured;
+  private final Store store;
+  private final CachedRow<String> generated;
+  private final BooleanSupplier mayGenerate;
+
+  /**
+   * Creates this node's supplier.
+   *
+   * @param configured an empty string if there is none
+   */
+  public SrsKeys(String configured, Store store, BooleanSupplier mayGenerate) {
+    this.configured = configured;
+    this.store = store;
+    this.generated = new CachedRow<>(store, GENERATED, "");
+    this.mayGenerate = mayGenerate;
+  }
+
+  /** Never fails: an outage of partition 0 before the key is known must not stop all forwarding. */
+  CompletionStage<SrsRewriter> forForwarding() {
+    if (!configured.isEmpty() || !mayGenerate.getAsBoolean()) {
+      return withoutStore();
+    }
+    return generated
+        .cached()
+        .thenCompose(
+            key ->
+                key.isEmpty()
+                    ? store.outages().orRefuse(0, this::generate)
+                    : CompletableFuture.completedStage(key))
+        .exceptionally(
+            failure -> {
+              log.warn(
+                  "A message is forwarded without SRS, because the key is unavailable: {}",
+                  Refusal.of(failure).getMessage());
+              return "";
+            })
+        .thenApply(SrsKeys::rewriter);
+  }
+
+  /** Reads the store only if one of the addresses has the form of an SRS address. */
+  CompletionStage<SrsRewriter> forDecoding(List<MailAddress> addresses) {
+    if (!configured.isEmpty() || addresses.stream().noneMatch(SrsRewriter::hasSrsForm)) {
+      return withoutStore();
+    }
+    // Another node may just have generated the key.
+    return generated
+        .cached()
+        .thenCompose(
+            key ->
+                key.isEmpty()
+                    ? generated.currentOrLastKnown()
+                    : CompletableFuture.completedStage(key))
+        .thenApply(SrsKeys::rewriter);
+  }
+
+  CompletionStage<SrsRewriter> withoutStore() {
+    return CompletableFuture.completedStage(rewriter(configured));
+  }
+
+  /** Of keys that several nodes generate at once, the first is kept. */
+  private CompletionStage<String> generate() {
+    return generated
+        .change(key -> key.isEmpty() ? RandomSecret.token() : key)
+        .thenCompose(stored -> generated.current());
+  }
+
+  private static SrsRewriter rewriter(String key) {
+    return new SrsRewriter(key, () -> true);
+  }
+}
