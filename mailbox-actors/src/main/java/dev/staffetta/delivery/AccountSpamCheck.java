@@ -65,7 +65,14 @@ record AccountSpamCheck(
   CompletionStage<Verdict> check(AccountId account, SenderLists senders, MailAddress recipient) {
     return domainLists()
         .of(account.domain(), recipient)
-        .thenCompose(byDomain -> check(account, senders, recipient, byDomain));
+        .thenCompose(byDomain -> check(account, senders, recipient, byDomain))
+        .thenApply(
+            found ->
+                new Verdict(
+                    found.status(),
+                    spamFilter.asReceived(found.message()),
+                    found.blockReason(),
+                    found.classification()));
   }
 
   DomainListCheck domainLists() {

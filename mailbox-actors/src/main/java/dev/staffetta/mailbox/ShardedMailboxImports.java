@@ -25,7 +25,6 @@ import dev.staffetta.store.content.StoredContentStore;
 import dev.staffetta.store.keys.StoreKeys;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -319,14 +318,7 @@ public final class ShardedMailboxImports implements MailboxImports {
    */
   private CompletionStage<Boolean> isOwnExport(MailboxId id, Status from, Incoming incoming) {
     return exported(id, from, incoming.original())
-        .thenApply(
-            found ->
-                found
-                    .filter(
-                        existing ->
-                            Arrays.equals(
-                                existing.toBytes(), incoming.message().summary().toBytes()))
-                    .isPresent());
+        .thenApply(found -> found.filter(incoming.message().summary()::equals).isPresent());
   }
 
   /** The mailbox's message that has the original's UIDVALIDITY and UID. */

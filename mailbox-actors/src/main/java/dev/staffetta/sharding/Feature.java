@@ -131,7 +131,8 @@ public enum Feature {
   MAILBOX_OUTLINES(6, "Sessions no longer hold their whole mailbox in memory"),
   /** An older node would honour what a former holder of an account has left behind. */
   HOLDER_EPOCHS(7, "What a login leaves behind ends with it"),
-  INBOUND_OUTCOMES(7, "Inbound"),
+  /** An older node knows neither the quarantine's due notices nor the mark of received mail. */
+  INBOUND_OUTCOMES(7, "Quarantine reminders, and shared spam training from received mail only"),
 
   /** An older node would send a queued local copy to another server, and not know the SRS key. */
   OUTBOUND_OUTCOMES(7, "Archive and Sent copies wait in the queue, and forwarded mail passes SPF"),

@@ -43,6 +43,7 @@ import dev.staffetta.inbound.impersonation.ImpersonationCheck;
 import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTraining;
+import dev.staffetta.inbound.spamtraining.SpamVoters;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.limits.RecentAccountData;
 import dev.staffetta.mailbox.ShardedMailboxImports;
@@ -197,6 +198,7 @@ final class AccountServices {
                 storage.mailboxes,
                 storage.unsharedFolders,
                 domainSettings,
+                new SpamVoters(domainSettings),
                 addresses::withCurrentAddress,
                 ContactTracker.start(node.shards(), this::hasContact, node.hosts()),
                 StandardInboundChecker.externalTrainer(

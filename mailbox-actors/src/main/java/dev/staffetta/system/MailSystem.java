@@ -36,6 +36,7 @@ import dev.staffetta.inbound.spamtraining.SignalSource;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.inbound.spamtraining.SpamTrainingMailboxes;
 import dev.staffetta.inbound.spamtraining.SpamVerdictExplainer;
+import dev.staffetta.inbound.spamtraining.SpamVoters;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
 import dev.staffetta.notice.AccountLanguages;
@@ -631,6 +632,11 @@ public final class MailSystem implements AutoCloseable {
   /** Sends the notices of holds from now on, given who administers a domain. Call it once. */
   public void startHoldNotices(Function<String, CompletionStage<List<AccountId>>> administrators) {
     wiring.delivery.startHoldNotices(administrators);
+  }
+
+  /** Whom a sample counts for in the shared spam models. */
+  public SpamVoters spamVoters() {
+    return wiring.accounts.spamTraining.voters();
   }
 
   /** Sent and received DMARC reports. */

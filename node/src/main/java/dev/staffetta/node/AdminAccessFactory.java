@@ -1,6 +1,7 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.admin.access.Customers;
 import dev.staffetta.admin.access.SupportAccess;
 import dev.staffetta.admin.access.TokenSweep;
 import dev.staffetta.admin.audit.Auditor;
@@ -42,6 +43,7 @@ final class AdminAccessFactory {
     mail.passwordLinks().checkIssuersWith(access::hasAuthority);
     services.bind(SupportAccess.class, supportAccess(system, mail, store));
     mail.startHoldNotices(access::administratorsOf);
+    mail.spamVoters().setCustomers(new Customers(access)::firstDomainOf);
   }
 
   /**

@@ -201,6 +201,16 @@ export const t = texts({
     es: 'Los comandos necesitan menos intercambios entre nodos',
     pt: 'Os comandos exigem menos idas e voltas entre os nós',
   },
+  'feature.inbound-outcomes': {
+    en: 'Quarantine reminders, and shared spam training from received mail only',
+    it: 'Promemoria della quarantena e addestramento antispam condiviso solo con la posta ricevuta',
+    he: 'תזכורות על ההסגר, ואימון משותף של מסנן הספאם מדואר שהתקבל בלבד',
+    ar: 'تذكيرات الحجر، وتدريب مشترك لمرشح البريد المزعج من البريد المستلم فقط',
+    de: 'Erinnerungen an die Quarantäne und gemeinsames Spam-Training nur mit empfangener Post',
+    fr: 'Rappels de quarantaine et apprentissage antispam partagé à partir du seul courrier reçu',
+    es: 'Recordatorios de cuarentena y entrenamiento antispam compartido solo con correo recibido',
+    pt: 'Lembretes de quarentena e treinamento antispam compartilhado apenas com e-mails recebidos',
+  },
   'feature.mailbox-outlines': {
     en: 'Sessions no longer hold their whole mailbox in memory',
     it: 'Le sessioni non tengono più in memoria l’intera casella',

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Collects the unfolded values (RFC 5322 2.2.3) of one header's known fields, line by line and
@@ -58,6 +59,15 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
   /** The memory that an address or parameter needs in addition to its text. */
   private static final int ENTRY_OVERHEAD_BYTES = 64;
 
+  /** The fields that can name a file or begin further parts. */
+  private static final List<KnownHeaderField> NAMING_FIELDS =
+      List.of(KnownHeaderField.CONTENT_TYPE, KnownHeaderField.CONTENT_DISPOSITION);
+
+  /** A value that does neither. Careless web forms add a second Content-Type of this kind. */
+  private static final Pattern PLAIN_VALUE =
+      Pattern.compile(
+          "(?i)(text/plain|text/html|inline)([;\\s]++(charset|format)=[\\w\"-]++)*+[;\\s]*+");
+
   /** The part of a field value collected so far. */
   private static final class Value {
     private byte[] bytes = new byte[80];
@@ -79,6 +89,11 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
   private final Map<KnownHeaderField, Value> values = new EnumMap<>(KnownHeaderField.class);
 
   private final HeaderReader reader = new HeaderReader(this);
+
+  /** The second occurrences of {@link #NAMING_FIELDS}. */
+  private final Map<KnownHeaderField, Value> repeats = new EnumMap<>(KnownHeaderField.class);
+
+  private boolean hasThirdOccurrence;
 
   /** The field that the current line belongs to; null if that field is not collected. */
   private KnownHeaderField currentField;
@@ -135,7 +150,10 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     } else if (found.isEnvelopeField()) {
       budgets.of(found).remainingBytes += before.size;
       values.put(found, new Value());
+    } else if (NAMING_FIELDS.contains(found) && !repeats.containsKey(found)) {
+      repeats.put(found, new Value());
     } else {
+      hasThirdOccurrence |= repeats.containsKey(found);
       return null;
     }
     return found;
@@ -147,7 +165,7 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
     if (currentField == null || from == to) {
       return;
     }
-    Value value = values.get(currentField);
+    Value value = repeats.getOrDefault(currentField, values.get(currentField));
     int end = bytes[to - 1] == '\n' ? to - 1 : to;
     if (end < to && end > from && bytes[end - 1] == '\r') {
       end--;
@@ -178,6 +196,25 @@ final class HeaderFieldCollector implements HeaderReader.Listener {
   /** The trimmed value of a field; empty if the header lacks the field. */
   Optional<String> text(KnownHeaderField headerField) {
     return Optional.ofNullable(values.get(headerField)).map(Value::text).map(String::strip);
+  }
+
+  /** See {@link MessageSummary#hasAmbiguousFields}. */
+  boolean isAmbiguous() {
+    for (KnownHeaderField field : NAMING_FIELDS) {
+      Value first = values.get(field);
+      Value second = repeats.get(field);
+      if (first != null
+          && (first.size == limits.mimeFieldBytes() || (second != null && addsTo(first, second)))) {
+        return true;
+      }
+    }
+    return hasThirdOccurrence;
+  }
+
+  private static boolean addsTo(Value first, Value second) {
+    String text = second.text().strip();
+    return second.isTruncated
+        || !(text.equals(first.text().strip()) || PLAIN_VALUE.matcher(text).matches());
   }
 
   MessageEnvelope envelope() {

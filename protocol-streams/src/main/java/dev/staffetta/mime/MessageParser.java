@@ -40,6 +40,7 @@ public final class MessageParser {
   private int openBoundaryCount;
 
   private boolean isOpaque;
+  private boolean hasAmbiguousFields;
   private MessageEnvelope envelope;
   private BodyPart root;
 
@@ -151,7 +152,7 @@ public final class MessageParser {
       last.endHeaderLine(lineStart, newlineCount);
     }
     endParts(0, offset, newlineCount, endsWithinLine);
-    return new MessageSummary(offset, envelope, root);
+    return new MessageSummary(offset, envelope, root, hasAmbiguousFields, false);
   }
 
   /** Whether the structure is complete, so that only lines remain to be counted. */
@@ -388,6 +389,7 @@ public final class MessageParser {
         }
         parseEncodedMessage(part, Math.max(0, end - part.bodyOffset()));
       }
+      hasAmbiguousFields |= part.fields().isAmbiguous();
       BodyPart ended = part.end(end, newlinesBefore, endsWithinLine, i > remaining);
       if (i == 0) {
         envelope = part.fields().envelope();

@@ -11,6 +11,10 @@ public final class MessageSummary {
   private static final byte[] NO_BYTES = {};
 
   private final long size;
+  private final boolean hasAmbiguousFields;
+
+  /** False if {@link #serialized} has the answer. */
+  private final boolean isReceived;
 
   /** The serialized summary, from which the envelope and body are decoded on demand. */
   private final byte[] serialized;
@@ -28,6 +32,17 @@ public final class MessageSummary {
    * @param body the message as the outermost part, whose header is the message header
    */
   public MessageSummary(long size, MessageEnvelope envelope, BodyPart body) {
+    this(size, envelope, body, false, false);
+  }
+
+  MessageSummary(
+      long size,
+      MessageEnvelope envelope,
+      BodyPart body,
+      boolean hasAmbiguousFields,
+      boolean isReceived) {
+    this.hasAmbiguousFields = hasAmbiguousFields;
+    this.isReceived = isReceived;
     this.size = size;
     this.serialized = NO_BYTES;
     this.envelope = envelope;
@@ -35,6 +50,8 @@ public final class MessageSummary {
   }
 
   private MessageSummary(byte[] serialized) {
+    this.hasAmbiguousFields = false;
+    this.isReceived = false;
     this.size = MessageSummaryReader.size(serialized);
     this.serialized = serialized;
   }
@@ -76,7 +93,29 @@ public final class MessageSummary {
   public MessageSummary shifted(int bytes) {
     return bytes == 0
         ? this
-        : new MessageSummary(size + bytes, envelope(), body().withLongerHeader(bytes));
+        : new MessageSummary(
+            size + bytes, envelope(), body().withLongerHeader(bytes), hasAmbiguousFields, false);
+  }
+
+  /**
+   * Whether a mail client could find a file name or a part that this summary lacks, in a repeated
+   * or oversized Content-Type or Content-Disposition field. This is not stored.
+   */
+  public boolean hasAmbiguousFields() {
+    return hasAmbiguousFields;
+  }
+
+  /**
+   * Whether this cluster delivered the message, so that its topmost trace fields are genuine. False
+   * for a message that was uploaded, imported or changed.
+   */
+  public boolean isReceived() {
+    return isReceived || MessageSummaryReader.isReceived(serialized);
+  }
+
+  /** Returns this summary with {@link #isReceived} set. It remains equal to this one. */
+  public MessageSummary asReceived() {
+    return new MessageSummary(size, envelope(), body(), hasAmbiguousFields, true);
   }
 
   /** Serializes the summary in a format that all later versions can read. */

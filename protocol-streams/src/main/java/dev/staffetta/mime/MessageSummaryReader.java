@@ -53,6 +53,10 @@ final class MessageSummaryReader {
     return read(bytes, MessageSummaryReader::messageHeaderSize);
   }
 
+  static boolean isReceived(byte[] bytes) {
+    return read(bytes, MessageSummaryReader::messageIsReceived);
+  }
+
   static MessageEnvelope envelope(byte[] bytes) {
     return read(bytes, MessageSummaryReader::messageEnvelope);
   }
@@ -94,6 +98,16 @@ final class MessageSummaryReader {
       throw new IllegalArgumentException("not a message summary: it has no version or no part");
     }
     return size;
+  }
+
+  private boolean messageIsReceived() throws IOException {
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (WireFormat.getTagFieldNumber(tag) == StoredSummary.Summary.IS_RECEIVED_FIELD_NUMBER) {
+        return in.readBool();
+      }
+      in.skipField(tag);
+    }
+    return false;
   }
 
   private MessageEnvelope messageEnvelope() throws IOException {

@@ -22,6 +22,7 @@ final class MessageSummaryWriter {
         StoredSummary.Summary.newBuilder()
             .setVersion(VERSION)
             .setSize(summary.size())
+            .setIsReceived(summary.isReceived())
             .setEnvelope(envelope(summary.envelope()));
     addParts(stored::addParts, summary.body());
     return stored.build().toByteArray();

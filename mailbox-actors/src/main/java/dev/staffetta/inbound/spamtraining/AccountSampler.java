@@ -6,7 +6,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.staffetta.async.Stages;
 import dev.staffetta.inbound.spamtraining.SpamPoolTables.ReportKey;
-import dev.staffetta.inbound.spamtraining.SpamPoolTables.SampleKey;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
@@ -30,7 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,8 +67,8 @@ final class AccountSampler {
   private final SpamPoolStore store;
   private final StoredPool pool;
   private final AccountId account;
-  private final List<PoolMembership> memberships;
-  private final Map<PoolId, Map<SampleKey, SpamSample>> shared = new HashMap<>();
+  private final List<PoolId> pools;
+  private final Map<ContentId, SpamSample> shared = new HashMap<>();
 
   /** The reports that have become samples, and those that have expired. */
   private final List<Row<ReportKey, PendingReport>> sampled = new ArrayList<>();
@@ -81,8 +82,8 @@ final class AccountSampler {
     this.store = store;
     this.pool = pool;
     this.account = await(with.currentAddress().apply(AccountId.ofKey(pool.id().name())));
-    this.memberships =
-        PoolMembership.of(account, await(with.domains().cached(account.domain())), with.settings());
+    this.pools =
+        PoolId.allOf(account, await(with.domains().cached(account.domain())), with.settings());
   }
 
   /**
@@ -146,7 +147,9 @@ final class AccountSampler {
   private boolean share() {
     try {
       await(
-          Stages.map(shared.entrySet(), samples -> store.put(samples.getKey(), samples.getValue()))
+          Stages.map(
+                  shared.isEmpty() ? List.<PoolId>of() : pools.subList(1, pools.size()),
+                  this::shareWith)
               .toCompletableFuture()
               .orTimeout(SHARING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
       return true;
@@ -155,6 +158,20 @@ final class AccountSampler {
       failures++;
       return false;
     }
+  }
+
+  private CompletionStage<Void> shareWith(PoolId other) {
+    return with.voters()
+        .of(account, other)
+        .thenCompose(
+            voter ->
+                store.put(
+                    other,
+                    shared.entrySet().stream()
+                        .collect(
+                            Collectors.toMap(
+                                each -> other.sample(account, each.getKey()),
+                                each -> each.getValue().withSource(voter)))));
   }
 
   private void addReport(Row<ReportKey, PendingReport> stored) {
@@ -170,7 +187,7 @@ final class AccountSampler {
       boolean isNew =
           !pool.label(pool.id().sample(account, content)).equals(Optional.of(report.label()));
       add(content, report.label(), !report.isInferred())
-          .filter(message -> isNew && !report.isInferred())
+          .filter(message -> isNew && !report.isInferred() && message.summary().isReceived())
           .ifPresent(
               message ->
                   with.externalTrainer().train(message.size(), message.bytes(), report.isSpam()));
@@ -209,11 +226,10 @@ final class AccountSampler {
     try {
       Optional<LazyMessageFeatures> message = await(with.stored(account, content));
       if (message.isPresent()) {
-        put(
-            content,
-            await(message.get().profile()),
-            label,
-            isExplicit || !isFromColleague(message.get()));
+        // Anybody can invent the sender and the trace fields of a message that they upload.
+        boolean isShared =
+            message.get().summary().isReceived() && (isExplicit || !isFromColleague(message.get()));
+        put(content, await(message.get().profile()), label, isShared);
       }
       return message;
     } catch (CompletionException e) {
@@ -233,16 +249,15 @@ final class AccountSampler {
   }
 
   private void put(ContentId content, MessageProfile profile, SampleLabel label, boolean isShared) {
-    for (PoolMembership member : memberships) {
-      SampleKey key = member.pool().sample(account, content);
-      SpamSample sample =
-          profile.toSample(
-              label, member.source(), with.clock().instant(), SpamSignal.total(profile.signals()));
-      if (member.pool().equals(pool.id())) {
-        pool.put(key, sample);
-      } else if (isShared) {
-        shared.computeIfAbsent(member.pool(), first -> new HashMap<>()).put(key, sample);
-      }
+    SpamSample sample =
+        profile.toSample(
+            label,
+            PoolId.hash(account.key()),
+            with.clock().instant(),
+            SpamSignal.total(profile.signals()));
+    pool.put(pool.id().sample(account, content), sample);
+    if (isShared) {
+      shared.put(content, sample);
     }
   }
 

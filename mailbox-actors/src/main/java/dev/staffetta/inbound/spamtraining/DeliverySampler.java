@@ -7,8 +7,8 @@ import dev.staffetta.model.SpamSignal;
 import dev.staffetta.spam.learning.LearnedModel;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.spam.learning.SampleLabel;
-import dev.staffetta.spam.learning.SpamSample;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.Done;
 
@@ -34,6 +34,7 @@ final class DeliverySampler {
   private static final double CLUSTER_REFRESH_RATE = 1.0 / 60;
 
   private final SpamPoolStore store;
+  private final SpamVoters voters;
   private final Clock clock;
   private final RateLimiter filling = RateLimiter.create(FILL_RATE);
   private final RateLimiter refreshing = RateLimiter.create(REFRESH_RATE);
@@ -43,15 +44,15 @@ final class DeliverySampler {
   private final SpamFeedbackDispatcher dispatcher =
       new SpamFeedbackDispatcher(SpamFeedbackDispatcher.TIMEOUT);
 
-  DeliverySampler(SpamPoolStore store, Clock clock) {
+  DeliverySampler(SpamPoolStore store, SpamVoters voters, Clock clock) {
+    this.voters = voters;
     this.store = store;
     this.clock = clock;
   }
 
   void onDelivered(
       AccountId recipient, ContentId content, ScoringInput input, LazyMessageFeatures message) {
-    for (PoolMembership member : input.pools()) {
-      PoolId pool = member.pool();
+    for (PoolId pool : input.pools()) {
       if ((pool.scope() != LearningScope.ACCOUNT && !input.isChecked())
           || !store.isMaintained(pool)) {
         continue;
@@ -66,18 +67,22 @@ final class DeliverySampler {
       if (isWanted(pool.scope(), label, size, input)
           && isDrawn(pool.scope(), label, size)
           && message.claimFor(pool)) {
-        SpamSample sample =
-            input
-                .message()
-                .toSample(label, member.source(), clock.instant(), input.untrainedPoints());
+        Instant now = clock.instant();
         boolean rebuilds =
             ThreadLocalRandom.current().nextInt(1 + size.spam() + size.others())
                 < REBUILDS_PER_TURNOVER;
         dispatcher.submit(
             recipient,
             () ->
-                store
-                    .addDelivery(pool, pool.sample(recipient, content), sample, rebuilds)
+                voters
+                    .of(recipient, pool)
+                    .thenApply(
+                        voter ->
+                            input.message().toSample(label, voter, now, input.untrainedPoints()))
+                    .thenCompose(
+                        sample ->
+                            store.addDelivery(
+                                pool, pool.sample(recipient, content), sample, rebuilds))
                     .thenApply(isAdded -> Done.getInstance()));
       }
     }

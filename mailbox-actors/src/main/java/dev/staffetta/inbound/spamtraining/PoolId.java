@@ -3,12 +3,16 @@ package dev.staffetta.inbound.spamtraining;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import dev.staffetta.config.IncomingSettings;
 import dev.staffetta.inbound.spamtraining.SpamPoolTables.ReportKey;
 import dev.staffetta.inbound.spamtraining.SpamPoolTables.SampleKey;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.spam.learning.LearningScope;
 import dev.staffetta.spam.learning.SpamSample;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Names a pool of spam samples.
@@ -24,6 +28,21 @@ record PoolId(LearningScope scope, String name) {
 
   static PoolId ofDomain(String domain) {
     return new PoolId(LearningScope.DOMAIN, domain);
+  }
+
+  /** The pools that an account contributes to, and whose models apply to it; its own first. */
+  static List<PoolId> allOf(
+      AccountId account, DomainSettings domain, IncomingSettings.SpamTraining settings) {
+    if (!settings.isShared() || settings.notShared().contains(account.domain())) {
+      return List.of(of(account));
+    }
+    return sharesWithCluster(domain)
+        ? List.of(of(account), ofDomain(account.domain()), CLUSTER)
+        : List.of(of(account), ofDomain(account.domain()));
+  }
+
+  static boolean sharesWithCluster(DomainSettings domain) {
+    return !domain.get(DomainSettings.SPAM_SHARING).equals(Optional.of("off"));
   }
 
   /** What stands for a domain, an account's key or a tenant in keys and samples. */

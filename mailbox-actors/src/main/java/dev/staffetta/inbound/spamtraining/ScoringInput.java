@@ -25,7 +25,7 @@ record ScoringInput(
     boolean isChecked,
     List<SpamSignal> origin,
     Optional<SpamSignal> earlier,
-    List<PoolMembership> pools,
+    List<PoolId> pools,
     Map<LearningScope, LearnedModel> models) {
 
   /** The score by one scope's model and those of the wider scopes. */

@@ -50,7 +50,7 @@ public final class SpamFilterService {
    * @param earlier the account's word counts from an earlier release
    */
   private record Models(
-      List<PoolMembership> pools, Map<LearningScope, LearnedModel> learned, SpamModel earlier) {
+      List<PoolId> pools, Map<LearningScope, LearnedModel> learned, SpamModel earlier) {
     boolean isEmpty() {
       return learned.isEmpty() && earlier.isEmpty();
     }
@@ -64,7 +64,7 @@ public final class SpamFilterService {
     this.materializer = with.materializer();
     this.training = training;
     this.models = new LearnedModelCache(with.store(), training.pools(), MemoryBudget.node());
-    this.sampler = new DeliverySampler(training.pools(), with.clock());
+    this.sampler = new DeliverySampler(training.pools(), with.voters(), with.clock());
   }
 
   /** The users' contacts. */
@@ -97,6 +97,11 @@ public final class SpamFilterService {
               log.warn("{}: message not scored by the spam filter", recipient, failure);
               return SpamClassification.UNKNOWN;
             });
+  }
+
+  /** Marks a message that is about to be delivered, so that a report of it trains shared models. */
+  public SpooledMessage asReceived(SpooledMessage message) {
+    return training.pools().marksReceivedMail() ? new ReceivedMessage(message) : message;
   }
 
   /** A classified message was delivered; the filter may take it as a sample in the background. */
@@ -191,16 +196,16 @@ public final class SpamFilterService {
     if (!settings.isOn()) {
       return completedStage(new Models(List.of(), Map.of(), SpamModel.EMPTY));
     }
-    List<PoolMembership> pools =
-        training.pools().isAvailable() ? PoolMembership.of(recipient, domain, settings) : List.of();
+    List<PoolId> pools =
+        training.pools().isAvailable() ? PoolId.allOf(recipient, domain, settings) : List.of();
     // Needs no model, so its round trip is shared with theirs.
     CompletionStage<Boolean> hasEarlier = training.earlierModels().mayExist(recipient);
-    return Stages.map(pools, member -> models.get(member.pool()))
+    return Stages.map(pools, models::get)
         .thenCompose(
             found -> {
               Map<LearningScope, LearnedModel> learned = new EnumMap<>(LearningScope.class);
               for (int i = 0; i < pools.size(); i++) {
-                LearningScope scope = pools.get(i).pool().scope();
+                LearningScope scope = pools.get(i).scope();
                 found.get(i).ifPresent(model -> learned.put(scope, model));
               }
               Optional<LearnedModel> own = Optional.ofNullable(learned.get(LearningScope.ACCOUNT));

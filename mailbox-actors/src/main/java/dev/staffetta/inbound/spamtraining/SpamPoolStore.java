@@ -62,6 +62,11 @@ final class SpamPoolStore {
     return upgradeGate.isOpen(Feature.SPAM_PROTECTION);
   }
 
+  /** An older node would import a marked message from the account's own export a second time. */
+  boolean marksReceivedMail() {
+    return upgradeGate.isOpen(Feature.INBOUND_OUTCOMES);
+  }
+
   /** Whether the pool is kept within its capacity; not while its job is paused or set aside. */
   boolean isMaintained(PoolId pool) {
     return store.jobs().mayRun(Job.SPAM_TRAINING, pool.name());

@@ -57,6 +57,7 @@ public final class SpamTraining implements AutoCloseable {
       Mailboxes mailboxes,
       Folders folders,
       DomainSettingsStore domains,
+      SpamVoters voters,
       Function<AccountId, CompletionStage<AccountId>> currentAddress,
       ContactTracker contacts,
       ExternalTrainer externalTrainer,
@@ -111,6 +112,10 @@ public final class SpamTraining implements AutoCloseable {
     job.close();
   }
 
+  public SpamVoters voters() {
+    return with.voters();
+  }
+
   /** The operator's view of the cluster's model. */
   public ClusterSpamTraining cluster() {
     return new ClusterSpamTraining(with, pools);
@@ -147,7 +152,7 @@ public final class SpamTraining implements AutoCloseable {
         .current(domain)
         .thenCompose(
             settings ->
-                PoolMembership.sharesWithCluster(settings) && !changesTenant
+                PoolId.sharesWithCluster(settings) && !changesTenant
                     ? Stages.done()
                     : pools.withdraw(PoolId.CLUSTER, domain));
   }

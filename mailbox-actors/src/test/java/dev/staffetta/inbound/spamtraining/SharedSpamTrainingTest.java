@@ -150,6 +150,22 @@ class SharedSpamTrainingTest {
   }
 
   @Test
+  void onlyMailThatTheClusterHasReceivedTrainsSharedModels() {
+    AccountId user = newAccount();
+    MailboxId inbox = MailboxId.inboxOf(user);
+    importInto(folder(user, "Junk"), "imported", 3, Set.of());
+    importInto(inbox, "answered", 3, Set.of("\\Answered"));
+    running.append(inbox, mail.about("uploaded"));
+    deliver(user, "received", 1);
+    mark(inbox, "$Junk");
+    awaitTraining();
+
+    assertThat(labels(user)).hasSize(8);
+    assertThat(samplesOf(user)).isOne();
+    assertThat(samples(PoolId.ofDomain(user.domain()))).hasSize(1);
+  }
+
+  @Test
   void anEarlierReleasesModelThatLearnedSpamAsHamIsReplaced() {
     AccountId user = newAccount();
     MailboxId junk = folder(user, "Junk");
@@ -245,10 +261,8 @@ class SharedSpamTrainingTest {
   private void train(AccountId user, String topic) {
     deliver(user, "work", 25);
     MailboxId inbox = MailboxId.inboxOf(user);
-    long first = running.append(inbox, mail.about(topic)).uid();
-    for (int i = 1; i < 15; i++) {
-      running.append(inbox, mail.about(topic));
-    }
+    long first = await(running.mail().mailboxes().status(inbox)).uidNext();
+    deliver(user, topic, 15);
     move(inbox, UidSet.range(first, first + 14), folder(user, "Junk"));
   }
 

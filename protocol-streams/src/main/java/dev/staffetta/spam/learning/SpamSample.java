@@ -34,6 +34,11 @@ public record SpamSample(
     return new SpamSample(newLabel, source, time, signalPoints, features, fingerprint, identities);
   }
 
+  /** Returns this sample with another source. */
+  public SpamSample withSource(long newSource) {
+    return new SpamSample(label, newSource, time, signalPoints, features, fingerprint, identities);
+  }
+
   /** Serializes the sample in a format that every later version can read. */
   public byte[] toBytes() {
     ByteBuffer keys = ByteBuffer.allocate(features.length() * Integer.BYTES);
