@@ -6,6 +6,7 @@ import dev.staffetta.abuse.DelayScheduler;
 import dev.staffetta.abuse.hold.HoldJobs;
 import dev.staffetta.abuse.hold.HoldNotifier;
 import dev.staffetta.abuse.hold.HoldService;
+import dev.staffetta.account.recovery.NoticeMailer;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.config.FeedbackSettings;
 import dev.staffetta.config.RelaySettings;
@@ -50,6 +51,7 @@ import dev.staffetta.inbound.dmarcreports.DmarcReportReceiver;
 import dev.staffetta.inbound.malware.MalwareScanner;
 import dev.staffetta.inbound.malware.VirusScanner;
 import dev.staffetta.inbound.quarantine.Quarantine;
+import dev.staffetta.inbound.quarantine.QuarantineNotifier;
 import dev.staffetta.inbound.quarantine.QuarantineStore;
 import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
@@ -241,6 +243,14 @@ final class DeliveryServices {
             accounts.domainSettings,
             accounts.directory,
             this::deliveries,
+            new QuarantineNotifier(
+                node.store(),
+                accounts.directory,
+                accounts.languages,
+                () ->
+                    new NoticeMailer(
+                        storage.mailboxes, deliveries(), accounts.signatures, storage.spool),
+                node.upgradeGate()),
             node.upgradeGate());
     LocalPlanner local = localPlanner(scripts, guard, copies, fanOut, imip);
 
@@ -264,12 +274,7 @@ final class DeliveryServices {
         new ClusterDeliveryService(
             lookup,
             new MessageRouter(
-                tenants,
-                outbound,
-                local,
-                malwareGate(local.localDelivery(), fanOut),
-                archives,
-                fanOut),
+                tenants, outbound, local, malwareGate(local.localDelivery()), archives, fanOut),
             new ArchiveCopyWriter(
                 storage.spool,
                 accounts.signatures,
@@ -449,13 +454,12 @@ final class DeliveryServices {
         local, sieve, accounts.spamFilter, copies, new EditedVersionGuard(quotas), outboxes, imip);
   }
 
-  private MalwareGate malwareGate(LocalDelivery local, DeliveryFanOut fanOut) {
+  private MalwareGate malwareGate(LocalDelivery local) {
     return new MalwareGate(
         new MalwareScanner(viruses, node.spoolDirectory(), node.blocking(), node.materializer()),
         accounts.domainSettings,
         split,
-        new MalwareDisposal(
-            quarantine, local, accounts.recipients, accounts.languages, fanOut, node.meters()));
+        new MalwareDisposal(quarantine, local, node.meters()));
   }
 
   private OutboundPolicy outboundPolicy(ForwardingGuard guard) {

@@ -43,6 +43,7 @@ final class AdminAccessFactory {
     mail.passwordLinks().checkIssuersWith(access::hasAuthority);
     services.bind(SupportAccess.class, supportAccess(system, mail, store));
     mail.startHoldNotices(access::administratorsOf);
+    mail.quarantine().notifier().setAdministrators(access::administratorsOf);
     mail.spamVoters().setCustomers(new Customers(access)::firstDomainOf);
   }
 

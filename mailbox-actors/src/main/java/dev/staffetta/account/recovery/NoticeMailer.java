@@ -57,7 +57,8 @@ public record NoticeMailer(
     return TIME.format(time);
   }
 
-  CompletionStage<Void> send(
+  /** The same, with another way to deliver it. */
+  public CompletionStage<Void> send(
       MailAddress to,
       SystemNotice notice,
       BiFunction<Envelope, SpooledMessage, CompletionStage<Void>> deliver) {

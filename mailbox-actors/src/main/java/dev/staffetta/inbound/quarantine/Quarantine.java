@@ -14,6 +14,7 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions.ForRecipient;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.model.RegisteredDomain;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
@@ -60,15 +61,27 @@ public final class Quarantine {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
   private static final int EXPIRY_BATCH_SIZE = 100;
 
+  /** How many of the newest entries a sender's share is measured in. */
+  private static final int SHARE_WINDOW = 100;
+
   private final Store store;
   private final QuarantineStore entries;
   private final DomainSettingsStore settings;
   private final Directory directory;
   private final Supplier<DeliveryService> deliveries;
   private final RollingUpgradeGate gate;
+  private final QuarantineNotifier notifier;
 
   /** How full a domain's quarantine is. */
   public record Usage(long usedBytes, long maxBytes) {}
+
+  /** Whether a quarantine takes a message. */
+  public enum Room {
+    FREE,
+    /** Only if the message cannot be deferred; for that a quarantine may reach twice its size. */
+    RESERVE,
+    NONE
+  }
 
   public Quarantine(
       Store store,
@@ -76,7 +89,9 @@ public final class Quarantine {
       DomainSettingsStore settings,
       Directory directory,
       Supplier<DeliveryService> deliveries,
+      QuarantineNotifier notifier,
       RollingUpgradeGate gate) {
+    this.notifier = notifier;
     this.store = store;
     this.entries = entries;
     this.settings = settings;
@@ -85,7 +100,11 @@ public final class Quarantine {
     this.gate = gate;
   }
 
-  /** Deletes expired entries from now on, in the partitions that this node leads. */
+  public QuarantineNotifier notifier() {
+    return notifier;
+  }
+
+  /** Sends due notices and deletes expired entries, in the partitions that this node leads. */
   public void startExpiry(JobTimer timer) {
     DueQueue due =
         new DueQueue(
@@ -94,8 +113,17 @@ public final class Quarantine {
             Job.QUARANTINE_EXPIRY,
             Level.INFO,
             store,
-            partition -> due.drain(partition, batch -> Stages.mapInBatches(batch, this::expire)))
-        .start(timer, EXPIRY_INTERVAL, due::mayHaveWork);
+            partition ->
+                notifier
+                    .sendDue(partition)
+                    .thenCompose(
+                        sent ->
+                            due.drain(
+                                partition, batch -> Stages.mapInBatches(batch, this::expire))))
+        .start(
+            timer,
+            EXPIRY_INTERVAL,
+            partition -> due.mayHaveWork(partition) || notifier.mayHaveWork(partition));
   }
 
   /** False until the upgrade that brings the quarantine is finalized. */
@@ -103,25 +131,54 @@ public final class Quarantine {
     return gate.isOpen(Feature.SPAM_PROTECTION);
   }
 
-  /** Whether a message fits, or is there already. Concurrent messages can each pass this check. */
-  public CompletionStage<Boolean> hasRoom(String domain, SpooledMessage message) {
-    if (!isAvailable()) {
-      return CompletableFuture.completedStage(false);
-    }
+  /** The room for a message, which is free if it is there. Concurrent messages can each pass. */
+  public CompletionStage<Room> room(String domain, Envelope envelope, SpooledMessage message) {
     return usage(domain)
         .thenCompose(
             usage -> {
-              if (usage.usedBytes() + message.size() <= usage.maxBytes()) {
-                return CompletableFuture.completedStage(true);
+              long after = usage.usedBytes() + message.size();
+              Room bySize =
+                  after <= usage.maxBytes()
+                      ? Room.FREE
+                      : after / 2 <= usage.maxBytes() ? Room.RESERVE : Room.NONE;
+              return usage.usedBytes() <= usage.maxBytes() / 2
+                  ? CompletableFuture.completedStage(bySize)
+                  : hasUsedShare(domain, envelope)
+                      .thenApply(hasUsed -> hasUsed ? Room.NONE : bySize);
+            })
+        .thenCompose(
+            room -> {
+              if (room == Room.FREE) {
+                return CompletableFuture.completedStage(room);
               }
               log.warn(
-                  "The quarantine of {} is full; delete messages or raise its quarantine-size",
+                  "The quarantine of {} is short of room; delete messages or raise its quarantine-size",
                   domain);
-              return entries.find(domain, idOf(message, domain)).thenApply(Optional::isPresent);
+              return notifier
+                  .remindSoon(domain)
+                  .thenCompose(marked -> find(domain, idOf(message, domain)))
+                  .thenApply(found -> found.isPresent() ? Room.FREE : room);
             });
   }
 
-  /** Stores a message for recipients of one domain; see {@link #hasRoom}. */
+  /** Whether the sender's domain has over a quarter of the bytes of the newest entries. */
+  private CompletionStage<Boolean> hasUsedShare(String domain, Envelope envelope) {
+    return list(domain, Optional.empty(), SHARE_WINDOW)
+        .thenApply(
+            newest ->
+                4
+                        * newest.stream()
+                            .filter(entry -> senderOf(entry.envelope()).equals(senderOf(envelope)))
+                            .mapToLong(QuarantineEntry::chargedBytes)
+                            .sum()
+                    > newest.stream().mapToLong(QuarantineEntry::chargedBytes).sum());
+  }
+
+  private static Optional<String> senderOf(Envelope envelope) {
+    return envelope.reversePath().map(sender -> RegisteredDomain.of(sender.domain()));
+  }
+
+  /** Stores a message for recipients of one domain; see {@link #room}. */
   public CompletionStage<QuarantineEntry> add(
       String domain,
       List<Recipient> recipients,
@@ -154,7 +211,8 @@ public final class Quarantine {
                 entries
                     .add(
                         entry,
-                        new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0))
+                        new HeaderRewrittenMessage(message, id, ByteString.emptyByteString(), 0),
+                        notifier.noticesOf(entry))
                     .thenApply(stored -> entry));
   }
 

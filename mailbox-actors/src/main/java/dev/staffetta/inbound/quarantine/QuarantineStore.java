@@ -5,6 +5,7 @@ import static dev.staffetta.inbound.quarantine.QuarantineTables.ENTRIES;
 import dev.staffetta.async.Stages;
 import dev.staffetta.inbound.quarantine.QuarantineTables.EntryId;
 import dev.staffetta.inbound.quarantine.QuarantineTables.Listed;
+import dev.staffetta.inbound.quarantine.QuarantineTables.NoticeId;
 import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -81,14 +82,18 @@ public final class QuarantineStore {
                 }));
   }
 
-  /** Stores a message, or adds recipients to its entry. */
-  CompletionStage<Void> add(QuarantineEntry entry, SpooledMessage message) {
+  /** Stores a message, or adds recipients to its entry, and marks these notices as due. */
+  CompletionStage<Void> add(
+      QuarantineEntry entry, SpooledMessage message, List<Due<NoticeId>> notices) {
     return change(
         EntryId.of(entry),
-        (row, batch) ->
-            row.value().isPresent()
-                ? update(row, before -> before.plus(entry.recipients()), batch)
-                : writeContent(entry, message, batch.replace(row, entry)));
+        (row, batch) -> {
+          notices.forEach(
+              due -> batch.markDue(QuarantineTables.NOTICES, due.time(), due.subject()));
+          return row.value().isPresent()
+              ? update(row, before -> before.plus(entry.recipients()), batch)
+              : writeContent(entry, message, batch.replace(row, entry));
+        });
   }
 
   /** Stores a removed entry again. False if it is there, or its content has been swept. */

@@ -68,8 +68,21 @@ public final class QuarantineTables {
               (key, out) -> out.text(key.domain).id(key.id), in -> new EntryId(in.text(), in.id())),
           ENTRY);
 
+  /** The notices that are still to be sent. */
+  static final Table<Due<NoticeId>, Long> NOTICES =
+      Due.table(
+          "due quarantine notices",
+          DueIndex.QUARANTINE_NOTICE,
+          KeyCodec.of(
+              (key, out) -> out.text(key.domain).id(key.entry).text(key.audience),
+              in -> new NoticeId(in.text(), in.id(), in.text())),
+          ValueCodec.COUNTER);
+
   public static final List<Table<?, ?>> ALL =
-      List.of(ENTRIES, LISTED, BY_ACCOUNT, USED_BYTES, EXPIRY);
+      List.of(ENTRIES, LISTED, BY_ACCOUNT, USED_BYTES, EXPIRY, NOTICES);
+
+  /** The audience is an account's key, or one of the words in {@link QuarantineNotifier}. */
+  record NoticeId(String domain, ContentId entry, String audience) {}
 
   /** Names an entry. */
   public record EntryId(String domain, ContentId id) {

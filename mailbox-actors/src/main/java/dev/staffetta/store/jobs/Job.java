@@ -26,7 +26,8 @@ public enum Job {
   PASSWORD_REHASH("password-rehash", "Strengthens imported password hashes"),
   POINT_REPAIR("point-repair", "Repairs what a promotion or a restore to a point has cut in half"),
   PUSH("push", "Sends web push notifications"),
-  QUARANTINE_EXPIRY("quarantine-expiry", "Deletes quarantined messages that have expired"),
+  QUARANTINE_EXPIRY(
+      "quarantine-expiry", "Sends notices of quarantined messages, and deletes expired ones"),
   QUEUE_METRICS("queue-metrics", "Measures the relay queue for the metrics"),
   QUEUE_WAKEUP("queue-wakeup", "Starts idle relay queues after a restart or failover"),
   RECALL("recall", "Finds, removes and puts back the messages that administrators recall"),

@@ -44,6 +44,7 @@ public record DomainRestore(Method method, String description) {
           DNS_STATUS,
           RECALL_DUE,
           QUARANTINE_EXPIRY,
+          QUARANTINE_NOTICE,
           WEBHOOK_DUE,
           MIGRATION_DUE ->
           policy(Method.INTERNAL, "");

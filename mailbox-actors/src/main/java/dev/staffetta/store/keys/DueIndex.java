@@ -27,6 +27,7 @@ public enum DueIndex {
   SPAM_TRAINING(KeyFamily.SPAM_POOL_DUE.key()),
   RECALL(KeyFamily.RECALL_DUE.key()),
   QUARANTINE_EXPIRY(KeyFamily.QUARANTINE_EXPIRY.key()),
+  QUARANTINE_NOTICE(KeyFamily.QUARANTINE_NOTICE.key()),
   WEBHOOK(KeyFamily.WEBHOOK_DUE.key()),
   ACCOUNT_DATA(KeyFamily.ACCOUNT_DATA_DUE.key()),
   GROUPWARE(KeyFamily.GROUPWARE_DUE.key()),

@@ -227,6 +227,9 @@ public enum KeyFamily {
   /** {@code milliseconds (8), domain 0, id (16)}: a quarantined message expires at that time. */
   QUARANTINE_EXPIRY(
       0xBA, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.WITH_RECORD),
+  /** {@code milliseconds (8), domain 0, id (16), recipient 0}: a quarantine notice is due. */
+  QUARANTINE_NOTICE(
+      0xBD, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.EXPIRE),
   /**
    * {@code domain 0, ...}: webhooks and their backlogs; see {@code WebhookTables}. The operator's
    * domain is {@code *}.

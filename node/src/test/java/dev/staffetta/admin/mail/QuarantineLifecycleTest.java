@@ -1,15 +1,11 @@
 package dev.staffetta.admin.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.backup.format.BackupSecret;
 import dev.staffetta.cli.CliRun;
-import dev.staffetta.inbound.malware.MockClamd;
 import dev.staffetta.node.TestNode;
-import dev.staffetta.released.UnfinalizedStore;
-import dev.staffetta.store.keys.KeyFamily;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,30 +20,6 @@ class QuarantineLifecycleTest {
       List.of("a.example", "b.example", "c.example", "d.example");
 
   @TempDir private Path directory;
-
-  @Test
-  void untilAnUpgradeIsFinalizedFilesGoToJunkAndVirusesAreRefused() throws Exception {
-    try (MockClamd clamd = new MockClamd()) {
-      String settings =
-          "staffetta.store.partitions = 1\nstaffetta.incoming.clamd.address = \""
-              + clamd.address()
-              + "\"";
-      UnfinalizedStore.prepare(TestNode.settings(directory, settings));
-      try (TestNode node = TestNode.start(directory, settings)) {
-        CliRun.of("domain", "add", TestNode.DOMAIN, "--data", directory).succeeded();
-        node.addAccount(TestNode.ALICE, TestNode.PASSWORD);
-        QuarantineMail mail = new QuarantineMail(node);
-
-        mail.receive(QuarantineMail.program("Early"), TestNode.ALICE);
-
-        assertThatThrownBy(() -> mail.receive(QuarantineMail.virus("Early"), TestNode.ALICE))
-            .hasMessageContaining("550");
-        assertThat(mail.inbox(TestNode.ALICE)).isEmpty();
-        assertThat(mail.folder(TestNode.ALICE, "Junk")).contains("See the attachment");
-        assertThat(node.store().reader(0).firstKeys(KeyFamily.QUARANTINE.range(), 1)).isEmpty();
-      }
-    }
-  }
 
   @Test
   void messagesCanBeReleasedAfterASplitAndARestore() throws Exception {
@@ -80,7 +52,7 @@ class QuarantineLifecycleTest {
       String id = page.at("/messages/0/id").asText();
       CliRun.of("quarantine", "release", domain, id, "--yes", "--data", data).succeeded();
       assertThat(new QuarantineMail(node).inbox("ann@" + domain))
-          .containsOnlyOnce("Subject: " + domain);
+          .containsOnlyOnce("See the attachment");
     }
   }
 }

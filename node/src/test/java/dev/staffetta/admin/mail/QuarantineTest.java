@@ -12,10 +12,13 @@ import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.async.Stages;
 import dev.staffetta.cli.CliRun;
+import dev.staffetta.inbound.malware.Finding;
 import dev.staffetta.inbound.malware.MalwareSamples;
 import dev.staffetta.inbound.malware.MockClamd;
 import dev.staffetta.inbound.quarantine.Quarantine;
 import dev.staffetta.inbound.quarantine.QuarantineEntry;
+import dev.staffetta.inbound.quarantine.Recipient;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -51,7 +54,7 @@ class QuarantineTest {
       TenantNodeFixture.unshared(
           """
           staffetta.store.partitions = 2
-          staffetta.incoming.clamd { address = "%s", required = true }
+          staffetta.incoming.clamd { address = "%s" }
           # Otherwise the bare test messages score as spam.
           staffetta.incoming.trusted-networks = ["127.0.0.0/8", "::1"]
           """
@@ -73,9 +76,9 @@ class QuarantineTest {
 
     mail.receive(largeProgram("Pay at http://evil.example/x"), "team@once.example");
 
-    assertThat(mail.inbox("ann@once.example") + mail.inbox("bob@once.example")).isEmpty();
+    assertThat(mail.inbox("ann@once.example")).doesNotContain("See the attachment");
     String id = onlyId("once.example");
-    assertThat(mail.folder("bob@once.example", "Junk"))
+    assertThat(mail.inbox("bob@once.example"))
         .contains(id, "photo[.]jpg is a program")
         .doesNotContain("evil.example", "See the attachment");
     assertThat(run("quarantine", "list", "once.example")).contains(id, "photo.jpg is a program");
@@ -115,7 +118,8 @@ class QuarantineTest {
     mail.receive(program("Shared"), "ann@strict.example", "ann@junk.example", "ann@open.example");
 
     assertThat(mail.inbox("ann@open.example")).contains("Shared");
-    assertThat(mail.inbox("ann@junk.example") + mail.inbox("ann@strict.example")).isEmpty();
+    assertThat(mail.inbox("ann@junk.example") + mail.inbox("ann@strict.example"))
+        .doesNotContain("See the attachment");
     assertThat(mail.folder("ann@junk.example", "Junk")).contains("See the attachment");
     String id = onlyId("strict.example");
     assertThat(strict.ok("GET " + path("strict.example") + "/" + id).toString())
@@ -170,16 +174,16 @@ class QuarantineTest {
 
     mail.receive(virus("To an alias"), "out@forward.example");
     String id = onlyId("forward.example");
-    assertThat(mail.folder(ann, "Junk")).as("the postmaster's notice").contains(id);
+    assertThat(queued("forward.example")).as("with the postmaster's notice").isEqualTo(2);
     assertThat(
             NODE.root().send("POST " + path("forward.example") + "/" + id + "/release", "").body())
         .contains("a virus is never forwarded");
     run("quarantine", "delete", "forward.example", id, "--yes");
 
     mail.receive(program("Blocked"), ann);
-    assertThat(queued("forward.example")).isZero();
+    assertThat(queued("forward.example")).as("only notices").isEqualTo(3);
     run("quarantine", "release", "forward.example", onlyId("forward.example"), "--yes");
-    assertThat(queued("forward.example")).isOne();
+    assertThat(queued("forward.example")).isEqualTo(4);
     assertThat(mail.inbox(ann)).doesNotContain("Blocked");
   }
 
@@ -212,7 +216,7 @@ class QuarantineTest {
 
     assertThat(tenant.send("POST " + entry + "/release", "").body())
         .contains(MalwareSamples.VIRUS_NAME);
-    assertThat(mail.inbox("ann@late.example")).isEmpty();
+    assertThat(mail.inbox("ann@late.example")).doesNotContain("See the attachment");
     assertThat(tenant.ok("GET " + entry).findValuesAsText("finding"))
         .containsExactly(MalwareSamples.VIRUS_NAME);
   }
@@ -225,21 +229,108 @@ class QuarantineTest {
 
     mail.receive(program("Redirected"), "ann@lax.example");
 
-    assertThat(mail.inbox("ann@target.example")).isEmpty();
+    assertThat(mail.inbox("ann@target.example")).doesNotContain("See the attachment");
     run("quarantine", "release", "target.example", onlyId("target.example"), "--yes");
-    assertThat(mail.inbox("ann@target.example")).containsOnlyOnce("Subject: Redirected");
+    assertThat(mail.inbox("ann@target.example")).containsOnlyOnce("See the attachment");
   }
 
   @Test
-  void aFullQuarantineRejectsUntilMessagesExpire() throws IOException {
+  void aFullQuarantineDefersAndHoldsUpNoOtherDomain() throws IOException {
     tenant("full.example", "quarantine-size=1500K", "quarantine-retention=1s");
+    tenant("other.example", "blocked-files=deliver");
     run("job", "pause", "quarantine-expiry");
-    mail.receive(largeProgram("First"), "ann@full.example");
+    try {
+      mail.receive(largeProgram("First"), "ann@full.example");
+      assertThatThrownBy(() -> mail.receive(largeProgram("Second"), "ann@full.example"))
+          .hasMessageContaining("451");
+      for (String subject : List.of("In the reserve", "Bounced")) {
+        mail.submit(
+            "ann@other.example", largeProgram(subject), "ann@full.example", "ann@other.example");
+        assertThat(mail.inbox("ann@other.example")).contains(subject);
+      }
 
-    assertThatThrownBy(() -> mail.receive(largeProgram("Second"), "ann@full.example"))
-        .hasMessageContaining("550");
-    run("job", "resume", "quarantine-expiry");
+      assertThat(mail.inbox("ann@other.example")).contains("quarantine is full");
+      assertThat(NODE.root().ok("GET " + path("full.example")).findValuesAsText("subject"))
+          .containsExactly("In the reserve", "First");
+      assertThat(mail.folder("ann@full.example", "Junk") + mail.inbox("ann@full.example"))
+          .doesNotContain("See the attachment");
+    } finally {
+      run("job", "resume", "quarantine-expiry");
+    }
     eventually(() -> assertEmpty("full.example"));
+  }
+
+  @Test
+  void oneSenderCannotFillTheQuarantine() throws IOException {
+    tenant("flood.example", "quarantine-size=3M");
+    NODE.tenant("supplier.example", "ann");
+    mail.receive(largeProgram("First"), "ann@flood.example");
+    mail.receive(largeProgram("Second"), "ann@flood.example");
+
+    assertThatThrownBy(() -> mail.receive(program("Third"), "ann@flood.example"))
+        .hasMessageContaining("451");
+    mail.submit("ann@supplier.example", program("Wanted"), "ann@flood.example");
+    assertThat(mail.inbox("ann@flood.example")).contains("Quarantined: Wanted");
+  }
+
+  @Test
+  void aNoticeFollowsAForwardAndIsKeptIfItIsRefused() throws IOException {
+    ApiClient tenant = NODE.tenant("told.example", "bob", "eve");
+    NODE.root()
+        .ok("PUT /v1/forwards/eve@told.example", "{'targets':['eve@remote.example'],'keep':false}");
+    script(tenant, "bob@told.example", "require \\\"reject\\\"; reject \\\"no\\\";");
+
+    mail.receive(program("Refused"), "bob@told.example", "eve@told.example");
+
+    assertThat(mail.inbox("bob@told.example")).containsOnlyOnce("Quarantined: Refused");
+    eventually(
+        () ->
+            assertThat(NODE.sink().commands())
+                .anyMatch(line -> line.startsWith("RCPT TO:<eve@remote.example>")));
+  }
+
+  @Test
+  void aNoticeThatCannotBeSentNowIsSentLater() throws IOException {
+    NODE.tenant("later.example", "ann");
+    Quarantine quarantine = NODE.node().mail().quarantine();
+    Spool.Writer writer = NODE.node().mail().spool().open();
+    TestNode.await(writer.append(ByteString.fromString(program("Stored"))));
+    Recipient ann = Recipient.of(new AccountId("ann@later.example"));
+
+    // As if the node had crashed before its first attempt.
+    TestNode.await(
+        quarantine.add(
+            "later.example",
+            List.of(ann),
+            new Envelope(Optional.empty(), List.of(ann.address())),
+            TestNode.await(writer.finish()),
+            new Finding(false, "a.exe")));
+
+    eventually(
+        () -> assertThat(mail.inbox("ann@later.example")).containsOnlyOnce("Quarantined: Stored"));
+  }
+
+  @Test
+  void administratorsHearBeforeAMessageExpires() throws IOException {
+    tenant("remind.example", "quarantine-retention=1s");
+    NODE.node().addAccount("it@remind.example", TestNode.PASSWORD);
+    run("admin", "add", "it@remind.example");
+
+    mail.receive(program("Private"), "ann@remind.example");
+
+    eventually(() -> assertEmpty("remind.example"));
+    assertThat(mail.inbox("it@remind.example"))
+        .containsOnlyOnce("staffetta quarantine list remind.example")
+        .doesNotContain("Private");
+  }
+
+  @Test
+  void aRepeatedFieldInPlainTextIsQuarantined() throws IOException {
+    NODE.tenant("twice.example", "ann");
+    mail.receive(
+        "Content-Type: text/plain\r\nContent-Type: text/plain; name=a.js\r\n\r\nx\r\n",
+        "ann@twice.example");
+    assertThat(run("quarantine", "list", "twice.example")).contains("cannot be checked");
   }
 
   @Test
