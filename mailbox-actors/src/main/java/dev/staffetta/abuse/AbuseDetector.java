@@ -109,6 +109,14 @@ public final class AbuseDetector implements OutboundStep {
     }
   }
 
+  /** Whether a sender's forwards, list posts and auto-replies look like spam. Never fails. */
+  public CompletionStage<Boolean> restrictsAutomaticMail(Sender sender) {
+    return counters
+        .getUnchecked(sender)
+        .standing()
+        .thenApply(SenderStanding::restrictsAutomaticMail);
+  }
+
   /** Counts a successful login by any protocol. */
   public void onLogin(AccountId account, InetAddress client) {
     countPeer(EventClassifier.login(account, client, enforcer.clock().instant()));

@@ -54,6 +54,14 @@ record AbusePolicy(
             .isPresent();
   }
 
+  /**
+   * Whether auto-replies stop and list posts are filtered. A hold would let outsiders stop a user.
+   */
+  boolean restrictsAutomaticMail() {
+    return profile.mode() == AbuseMode.HOLD
+        && automaticFailures().or(this::automaticVolume).isPresent();
+  }
+
   /** The recipients in 24 hours above which the volume is unusual. */
   long recipientThreshold() {
     long base = profile.recipientsPerDay().orElse(settings.recipientsPerDay());

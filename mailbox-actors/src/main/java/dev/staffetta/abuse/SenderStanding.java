@@ -15,6 +15,7 @@ record SenderStanding(
     boolean isHeld,
     boolean isSuspect,
     boolean isAutomaticMailSuspect,
+    boolean restrictsAutomaticMail,
     long room,
     long batchSize) {
 
@@ -31,6 +32,7 @@ record SenderStanding(
         isHeld,
         policy.isSuspect(),
         policy.isAutomaticMailSuspect(),
+        policy.restrictsAutomaticMail(),
         room,
         Math.min(MAX_BATCH, BurstWindow.MIN_BATCH + delivered));
   }
@@ -39,6 +41,7 @@ record SenderStanding(
   static SenderStanding unknown(Sender sender) {
     return new SenderStanding(
         SenderProfile.of(sender, AbuseMode.WARN),
+        false,
         false,
         false,
         false,

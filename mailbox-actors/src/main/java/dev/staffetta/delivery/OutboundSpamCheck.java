@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.abuse.AbuseDetector;
 import dev.staffetta.async.Stages;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvents;
@@ -10,6 +11,7 @@ import dev.staffetta.inbound.SubmissionScanner;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Sender;
 import dev.staffetta.model.SenderLists;
 import dev.staffetta.ports.SenderListStore;
 import java.util.List;
@@ -32,7 +34,8 @@ public record OutboundSpamCheck(
     SpamFilterService spamFilter,
     DomainSenderLists domainSenders,
     SenderListStore senderLists,
-    TenantDirectory tenants) {
+    TenantDirectory tenants,
+    AbuseDetector abuse) {
   private static final Logger log = LoggerFactory.getLogger(OutboundSpamCheck.class);
   private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
   private static final CompletionStage<Boolean> YES = CompletableFuture.completedStage(true);
@@ -117,7 +120,10 @@ public record OutboundSpamCheck(
                 switch (listing) {
                   case BLOCKED -> YES;
                   case ALLOWED -> NO;
-                  case UNLISTED -> isSpamForAlias(mail, all, check, target);
+                  case UNLISTED ->
+                      isSpamForAlias(mail, all, check, target)
+                          .thenCompose(
+                              isSpam -> isSpam ? YES : isSpamWhileRestricted(mail, check, target));
                 });
   }
 
@@ -143,6 +149,25 @@ public record OutboundSpamCheck(
       isSpam = isSpam.thenCompose(soFar -> soFar ? isSpamFor(member, recipient, all, check) : NO);
     }
     return isSpam;
+  }
+
+  /** While a domain's lists and aliases send spam, its postmaster's filter scores inbound mail. */
+  private CompletionStage<Boolean> isSpamWhileRestricted(
+      DeliveryProgress mail, AccountSpamCheck check, RemoteTarget target) {
+    if (mail.envelope().signals().isEmpty() || target.origin().isEmpty()) {
+      return NO;
+    }
+    Sender sender = target.origin().get().sender();
+    AccountId postmaster = new AccountId("postmaster@" + sender.domain());
+    return abuse
+        .restrictsAutomaticMail(sender)
+        .thenCompose(
+            isRestricted ->
+                isRestricted
+                    ? check
+                        .check(postmaster, SenderLists.NONE, target.recipient())
+                        .thenApply(AccountSpamCheck.Verdict::isSpam)
+                    : NO);
   }
 
   /** What another tenant has sent is inbound mail for the account that forwards it. */

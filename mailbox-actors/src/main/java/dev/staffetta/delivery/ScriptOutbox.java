@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.abuse.AbuseDetector;
 import dev.staffetta.deliverability.OutboundEvent;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.entity.AddressResolution;
@@ -50,6 +51,7 @@ public final class ScriptOutbox {
       Accounts accounts,
       ListCopies copies,
       HeldSenders heldSenders,
+      AbuseDetector abuse,
       OutboundEvents events,
       boolean filtersAll) {}
 
@@ -120,6 +122,7 @@ public final class ScriptOutbox {
     Supplier<CompletionStage<Void>> charge =
         () ->
             expand(step, List.of(message.to()), CompletableFuture::completedStage)
+                .thenCompose(found -> unlessRestricted(message, found))
                 .thenAccept(
                     found -> {
                       if (message.isNotification()) {
@@ -157,6 +160,25 @@ public final class ScriptOutbox {
         .once(List.of("reject", account), () -> services.accounts().countRecipient(account))
         .get()
         .thenRun(() -> mail.graph().markRejectedBy(account));
+  }
+
+  /** The sender of inbound mail may be forged, so outsiders choose who gets an auto-reply. */
+  private CompletionStage<ResolvedRecipients> unlessRestricted(
+      AutomaticMessage message, ResolvedRecipients found) {
+    if (message.isNotification() || found.remote().isEmpty()) {
+      return CompletableFuture.completedStage(found);
+    }
+    return services
+        .abuse()
+        .restrictsAutomaticMail(Sender.of(account))
+        .thenApply(
+            isRestricted -> {
+              if (isRestricted) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM, "abuse detection has paused the account's auto-replies");
+              }
+              return found;
+            });
   }
 
   /** Changed versions could multiply at each hop, so an account redirects only one of them. */

@@ -448,6 +448,7 @@ final class DeliveryServices {
             accounts.authentication.accounts(MailProtocol.SMTP),
             copies,
             holds.heldSenders(),
+            abuse.detector(),
             node.outboundEvents(),
             runner.appliesToAll());
     return new LocalPlanner(
@@ -476,7 +477,8 @@ final class DeliveryServices {
             accounts.spamFilter,
             accounts.domainSenders,
             accounts.filterSettings.senderLists(),
-            accounts.tenants),
+            accounts.tenants,
+            abuse.detector()),
         accounts.limits.rates,
         holds.heldSenders(),
         accounts.domainSettings);
