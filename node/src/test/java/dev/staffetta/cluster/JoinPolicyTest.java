@@ -47,21 +47,21 @@ class JoinPolicyTest {
         new JoinCandidate(
             JoinCandidate.PROTOCOL,
             JoinCandidate.OLDEST_PROTOCOL,
-            "0.4.0",
+            "0.5.0",
             Optional.of("one"),
             "node1",
             8,
             HERE);
-    JoinCandidate previous = new JoinCandidate(6, 5, "0.3.0", Optional.empty(), "node2", 8, THERE);
-    JoinPolicy during = new JoinPolicy(self, 8, true, List.of(), Optional.empty(), 0);
+    JoinCandidate previous = new JoinCandidate(7, 6, "0.4.0", Optional.empty(), "node2", 8, THERE);
+    JoinPolicy during = new JoinPolicy(self, 8, true, List.of(), Optional.empty(), 6);
     JoinPolicy after =
         new JoinPolicy(self, 8, true, List.of(), Optional.empty(), Feature.highestLevel());
 
     assertThat(during.decide(previous)).isInstanceOf(Accepted.class);
     assertThat(refusal(during, node("node2", Optional.empty(), THERE))).contains("incompatible");
     assertThat(refusal(after, previous))
-        .contains("incompatible", "finalized", "0.3.0", "install 0.4.0 on this node");
-    assertThat(((Accepted) during.decide(self)).finalizedLevel()).isZero();
+        .contains("incompatible", "finalized", "0.4.0", "install 0.5.0 on this node");
+    assertThat(((Accepted) during.decide(self)).finalizedLevel()).isEqualTo(6);
     assertThat(((Accepted) after.decide(self)).finalizedLevel()).isEqualTo(Feature.highestLevel());
   }
 
