@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Locale;
 
 /** One operation of the served OpenAPI description, and requests that are derived from it. */
-record DescribedOperation(JsonNode document, String method, String path, JsonNode operation) {
-  static List<DescribedOperation> all(ApiClient client) {
-    JsonNode document = client.ok("GET /v1/openapi.json");
+public record DescribedOperation(
+    JsonNode document, String method, String path, JsonNode operation) {
+  public static List<DescribedOperation> all(ApiClient client) {
+    return all(client.ok("GET /v1/openapi.json"));
+  }
+
+  public static List<DescribedOperation> all(JsonNode document) {
     List<DescribedOperation> all = new ArrayList<>();
     for (var path : document.path("paths").properties()) {
       for (var method : path.getValue().properties()) {
@@ -25,7 +29,7 @@ record DescribedOperation(JsonNode document, String method, String path, JsonNod
     return all;
   }
 
-  String id() {
+  public String id() {
     return operation.path("operationId").asText();
   }
 
@@ -33,7 +37,7 @@ record DescribedOperation(JsonNode document, String method, String path, JsonNod
     return operation.path("x-role").asText();
   }
 
-  String domainSource() {
+  public String domainSource() {
     return operation.path("x-domain-source").asText();
   }
 
@@ -46,7 +50,7 @@ record DescribedOperation(JsonNode document, String method, String path, JsonNod
   }
 
   /** The request line for an address and its domain; other path parameters get {@code other}. */
-  String request(String address, String other) {
+  public String request(String address, String other) {
     String domain = address.substring(address.indexOf('@') + 1);
     return method
         + " "
@@ -68,7 +72,7 @@ record DescribedOperation(JsonNode document, String method, String path, JsonNod
   }
 
   /** Bodies whose strings are {@code text}: one with all fields, and one for each field alone. */
-  List<String> bodies(String text) {
+  public List<String> bodies(String text) {
     JsonNode schema = operation.at("/requestBody/content/application~1json/schema");
     if (schema.isMissingNode()) {
       return List.of(hasBody() ? text + ",password" : "");

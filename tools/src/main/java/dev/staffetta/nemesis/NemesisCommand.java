@@ -7,6 +7,7 @@ import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.history.Violation;
+import dev.staffetta.nemesis.model.ModelRun;
 import dev.staffetta.nemesis.mutant.Mutant;
 import dev.staffetta.nemesis.mutant.MutantBuild;
 import dev.staffetta.nemesis.relay.RelayPlan;
@@ -135,6 +136,15 @@ public final class NemesisCommand implements Callable<Integer> {
   private List<Recovery> recoveries = List.of();
 
   @Option(
+      names = "--model",
+      paramLabel = "SEEDS",
+      description = "Try the features against each other, in this many histories from --seed on.")
+  private Optional<Integer> modelSeeds = Optional.empty();
+
+  @Option(names = "--no-shrinking", description = "With --model, print failed histories whole.")
+  private boolean skipsShrinking;
+
+  @Option(
       names = "--recovery",
       description = "Measure the failover time of a killed node's mailboxes.")
   private boolean measuresRecovery;
@@ -253,7 +263,7 @@ public final class NemesisCommand implements Callable<Integer> {
   @Option(
       names = "--previous-release",
       description =
-          "Start --recovery, --sick-node, --reconnect or --large-cluster on the previous release.")
+          "Start --recovery, --sick-node, --reconnect, --large-cluster or --model on the previous release.")
   private boolean usesPreviousRelease;
 
   @Option(
@@ -372,7 +382,11 @@ public final class NemesisCommand implements Callable<Integer> {
     List<Violation> crashes;
     try {
       Optional<Scenario> scenario = scenario(data);
-      hasPassed = scenario.isPresent() ? play(scenario.get()) : relays ? relay(data) : rounds(data);
+      if (scenario.isPresent()) {
+        hasPassed = play(scenario.get());
+      } else {
+        hasPassed = modelSeeds.isPresent() ? model(data) : relays ? relay(data) : rounds(data);
+      }
     } finally {
       // A crash may also explain why the scenario has thrown.
       crashes = Files.isDirectory(data) ? CrashLogCheck.run(data) : List.of();
@@ -527,6 +541,12 @@ public final class NemesisCommand implements Callable<Integer> {
         say("nemesis: seed " + seed + ": " + violations.size() + " VIOLATIONS");
       }
       return violations.isEmpty();
+    }
+  }
+
+  private boolean model(Path data) throws IOException, InterruptedException {
+    try (ModelRun run = new ModelRun(program(), data, nodes, NemesisCommand::say)) {
+      return run.run(seed, modelSeeds.orElseThrow(), !skipsShrinking).isEmpty();
     }
   }
 

@@ -1,0 +1,41 @@
+package dev.staffetta.nemesis.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A message that the cluster has accepted.
+ *
+ * @param subject unique, and also in the Message-ID
+ * @param attachment the unique text of its blocked file, if it has one
+ * @param owners the accounts that have sent it or were meant to get it
+ * @param protectedFrom the tenants who could not read any of those accounts then
+ * @param remote the addresses elsewhere that may get it
+ */
+record MarkedMessage(
+    String subject,
+    Optional<String> attachment,
+    List<User> owners,
+    Set<Tenant> protectedFrom,
+    Set<String> remote) {
+  static MarkedMessage of(
+      World world, String subject, Optional<String> attachment, List<User> owners) {
+    return new MarkedMessage(
+        subject,
+        attachment,
+        owners,
+        world.tenants.stream()
+            .filter(tenant -> owners.stream().noneMatch(user -> user.isWithin(Set.of(tenant))))
+            .collect(Collectors.toSet()),
+        owners.stream()
+            .flatMap(user -> user.copiesTo.values().stream())
+            .collect(Collectors.toSet()));
+  }
+
+  boolean isHiddenFrom(Tenant tenant) {
+    return protectedFrom.contains(tenant)
+        && owners.stream().noneMatch(user -> user.isWithin(Set.of(tenant)));
+  }
+}
