@@ -111,16 +111,18 @@ public sealed interface AccountCommand extends EntityMessage
    * @param passwordHash in a format that {@link dev.staffetta.account.password.PasswordHash} parses
    * @param insteadOf if present, the change is made only while this is still the stored hash
    * @param securityEpoch if present, the change is refused once the account's epoch is higher
+   * @param isHandover whether the password may be for another {@link Holder}
    */
   record ChangePassword(
       String passwordHash,
       Optional<String> insteadOf,
       OptionalLong securityEpoch,
+      boolean isHandover,
       ActorRef<EntityReply<Done>> replyTo)
       implements Change<Done> {
     public ChangePassword(
         String passwordHash, Optional<String> insteadOf, ActorRef<EntityReply<Done>> replyTo) {
-      this(passwordHash, insteadOf, OptionalLong.empty(), replyTo);
+      this(passwordHash, insteadOf, OptionalLong.empty(), false, replyTo);
     }
 
     @Override

@@ -114,7 +114,9 @@ final class AccountDecisions {
     boolean isSamePassword = command.insteadOf().isPresent();
     LoginState newLogins = state.logins().afterLocalPassword();
     if (!isSamePassword) {
-      changes.add(new AccountChange.LoginsChanged(newLogins, true));
+      changes.add(
+          new AccountChange.LoginsChanged(
+              command.isHandover() ? newLogins.afterHandover(context.now()) : newLogins, true));
     }
     return CommandDecision.answer(Done.getInstance(), changes);
   }

@@ -79,12 +79,13 @@ public sealed interface LoginCommand<R>
       Set<MailProtocol> opens,
       String digest,
       OptionalLong securityEpoch,
+      boolean isByPassword,
       ActorRef<EntityReply<Done>> replyTo)
       implements Simple {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
       securityEpoch.ifPresent(logins::requireEpoch);
-      return logins.plusAppPassword(name, opens, digest, now);
+      return logins.plusAppPassword(name, opens, digest, isByPassword, now);
     }
   }
 
@@ -337,7 +338,7 @@ public sealed interface LoginCommand<R>
   }
 
   /**
-   * Enables two-factor authentication, and ends the browser sessions that were opened without it.
+   * Enables two-factor authentication, and ends what the password alone has opened.
    *
    * @param recovery the digests of the recovery codes
    * @param keptSession the session that stays open, as {@link CredentialIds} names it
@@ -370,7 +371,7 @@ public sealed interface LoginCommand<R>
               .used(code, now)
               .orElseThrow(() -> new Refusal(Refusal.Code.NOPERM, "the code is wrong"));
       return logins
-          .withoutBrowserSessions(session -> !session.isOf(keptSession))
+          .beforeFirstFactor(keptSession)
           .with(Optional.of(used.confirmed(recovery)))
           .withRecoveryCodes(recovery);
     }
@@ -394,7 +395,8 @@ public sealed interface LoginCommand<R>
           logins.elsewhere().or(saved::elsewhere),
           logins.passwordChanges(),
           Math.max(logins.securityEpoch(), saved.securityEpoch()),
-          logins.passkeys().or(saved::passkeys));
+          logins.passkeys().or(saved::passkeys),
+          logins.holder());
     }
 
     /** Omits the secrets. */
@@ -408,7 +410,10 @@ public sealed interface LoginCommand<R>
   record ForgetSecondFactor(ActorRef<EntityReply<Done>> replyTo) implements Revocation {
     @Override
     public LoginState changed(LoginState logins, Instant now) {
-      return logins.with(Optional.empty()).withoutPasskeys(any -> true, Optional.empty());
+      return logins
+          .with(Optional.empty())
+          .withoutPasskeys(any -> true, Optional.empty())
+          .withHolder(logins.holder().invitedAt(now));
     }
   }
 
@@ -475,7 +480,7 @@ public sealed interface LoginCommand<R>
                   added
                       .with(Optional.empty())
                       .withRecoveryCodes(factor.recovery())
-                      .withoutBrowserSessions(session -> !session.isOf(factor.keptSession())))
+                      .beforeFirstFactor(factor.keptSession()))
           .orElse(added);
     }
 

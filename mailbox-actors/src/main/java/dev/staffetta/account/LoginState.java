@@ -13,6 +13,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -44,7 +45,9 @@ public record LoginState(
     Optional<LdapPassword> elsewhere,
     long passwordChanges,
     long securityEpoch,
-    Optional<PasskeyEnrollment> passkeys) {
+    Optional<PasskeyEnrollment> passkeys,
+    Holder holder) {
+
   static final LoginState NONE =
       new LoginState(
           List.of(),
@@ -54,7 +57,8 @@ public record LoginState(
           Optional.empty(),
           0,
           0,
-          Optional.empty());
+          Optional.empty(),
+          Holder.FIRST);
 
   private static final int MAX_APP_PASSWORDS = 50;
   private static final int MAX_BROWSER_SESSIONS = 50;
@@ -65,9 +69,11 @@ public record LoginState(
    *
    * @param shown the metadata shown to the user
    * @param digest the password's digest, see {@link RandomSecret}
+   * @param isByPasswordAlone whether its user created it without a second factor, so that it is no
+   *     stronger than the password
    */
   @JsonTypeName("Logins.KeptAppPassword")
-  public record StoredAppPassword(AppPassword shown, String digest) {
+  public record StoredAppPassword(AppPassword shown, String digest, boolean isByPasswordAlone) {
     private boolean isNamed(String name) {
       return shown.name().equals(name);
     }
@@ -129,6 +135,8 @@ public record LoginState(
   public LoginState {
     appPasswords = List.copyOf(appPasswords);
     pages = List.copyOf(pages);
+    // A node of the previous release sends none.
+    holder = Objects.requireNonNullElse(holder, Holder.FIRST);
   }
 
   /** Finds the app password that matches the entered text. */
@@ -144,7 +152,8 @@ public record LoginState(
   }
 
   /** Adds an app password; does nothing if the same one exists already. */
-  LoginState plusAppPassword(String name, Set<MailProtocol> protocols, String digest, Instant now) {
+  LoginState plusAppPassword(
+      String name, Set<MailProtocol> protocols, String digest, boolean isByPassword, Instant now) {
     Optional<StoredAppPassword> existing =
         appPasswords.stream().filter(stored -> stored.isNamed(name)).findFirst();
     if (existing.filter(stored -> stored.digest().equals(digest)).isPresent()) {
@@ -159,7 +168,10 @@ public record LoginState(
           Refusal.Code.LIMIT, "an account has at most " + MAX_APP_PASSWORDS + " app passwords");
     }
     AppPassword shown = new AppPassword(name, protocols, truncateToSeconds(now), Optional.empty());
-    return withAppPasswords(plus(appPasswords, new StoredAppPassword(shown, digest)));
+    return withAppPasswords(
+        plus(
+            appPasswords,
+            new StoredAppPassword(shown, digest, isByPassword && !requiresSecondFactor())));
   }
 
   /**
@@ -197,6 +209,18 @@ public record LoginState(
     return withAppPasswords(without(appPasswords, stored -> stored.isNamed(name)));
   }
 
+  /** Whether the app password of this name is no stronger than the password. */
+  public boolean isByPasswordAlone(String name) {
+    return appPasswords.stream()
+        .anyMatch(stored -> stored.isNamed(name) && stored.isByPasswordAlone());
+  }
+
+  /** Ends what the password alone has opened, except for one session. */
+  LoginState beforeFirstFactor(Optional<String> keptSession) {
+    return withAppPasswords(without(appPasswords, StoredAppPassword::isByPasswordAlone))
+        .withoutBrowserSessions(session -> !session.isOf(keptSession));
+  }
+
   LoginState withoutAppPasswords() {
     return withAppPasswords(List.of());
   }
@@ -219,7 +243,8 @@ public record LoginState(
             elsewhere,
             passwordChanges,
             securityEpoch,
-            passkeys);
+            passkeys,
+            holder);
   }
 
   private LoginState usedAppPassword(String name, LocalDate today) {
@@ -234,7 +259,8 @@ public record LoginState(
                                 stored.shown().opens(),
                                 stored.shown().made(),
                                 Optional.of(today)),
-                            stored.digest())
+                            stored.digest(),
+                            stored.isByPasswordAlone())
                         : stored)
             .toList());
   }
@@ -350,12 +376,21 @@ public record LoginState(
         elsewhere,
         passwordChanges,
         securityEpoch,
-        changed);
+        changed,
+        holder);
   }
 
   LoginState with(Optional<TotpEnrollment> factor) {
     return new LoginState(
-        appPasswords, pages, factor, last, elsewhere, passwordChanges, securityEpoch, passkeys);
+        appPasswords,
+        pages,
+        factor,
+        last,
+        elsewhere,
+        passwordChanges,
+        securityEpoch,
+        passkeys,
+        holder);
   }
 
   /**
@@ -371,11 +406,35 @@ public record LoginState(
             elsewhere,
             passwordChanges + 1,
             securityEpoch,
-            passkeys)
+            passkeys,
+            holder)
         .withLdapPassword(
             elsewhere
                 .filter(any -> !appPasswords.isEmpty() || !storedPasskeys().isEmpty())
                 .map(any -> LdapPassword.NO_PASSWORD));
+  }
+
+  /**
+   * The state after a new password that may be another person's. Passkeys remain as second factors,
+   * so that an administrator who is tricked into a reset does not also remove those.
+   */
+  LoginState afterHandover(Instant now) {
+    return withoutAppPasswords()
+        .withPasskeys(passkeys.map(PasskeyEnrollment::asSecondFactors))
+        .withHolder(new Holder(passwordChanges, now.toEpochMilli()));
+  }
+
+  LoginState withHolder(Holder changed) {
+    return new LoginState(
+        appPasswords,
+        pages,
+        secondFactor,
+        last,
+        elsewhere,
+        passwordChanges,
+        securityEpoch,
+        passkeys,
+        changed);
   }
 
   /** Raises the security epoch to this time, and by one at least. */
@@ -392,7 +451,15 @@ public record LoginState(
 
   LoginState withSecurityEpoch(long epoch) {
     return new LoginState(
-        appPasswords, pages, secondFactor, last, elsewhere, passwordChanges, epoch, passkeys);
+        appPasswords,
+        pages,
+        secondFactor,
+        last,
+        elsewhere,
+        passwordChanges,
+        epoch,
+        passkeys,
+        holder);
   }
 
   /** Replaces the cached LDAP password. */
@@ -405,12 +472,21 @@ public record LoginState(
         ldapPassword,
         passwordChanges,
         securityEpoch,
-        passkeys);
+        passkeys,
+        holder);
   }
 
   private LoginState withAppPasswords(List<StoredAppPassword> changed) {
     return new LoginState(
-        changed, pages, secondFactor, last, elsewhere, passwordChanges, securityEpoch, passkeys);
+        changed,
+        pages,
+        secondFactor,
+        last,
+        elsewhere,
+        passwordChanges,
+        securityEpoch,
+        passkeys,
+        holder);
   }
 
   private LoginState withBrowserSessions(List<StoredBrowserSession> changed) {
@@ -422,7 +498,8 @@ public record LoginState(
         elsewhere,
         passwordChanges,
         securityEpoch,
-        passkeys);
+        passkeys,
+        holder);
   }
 
   private static Instant truncateToSeconds(Instant time) {

@@ -22,7 +22,9 @@ final class LoginStateCodec {
     AccountProto.Logins.Builder result =
         AccountProto.Logins.newBuilder()
             .setPasswordChanges(logins.passwordChanges())
-            .setSecurityEpoch(logins.securityEpoch());
+            .setSecurityEpoch(logins.securityEpoch())
+            .setHolderFirstPassword(logins.holder().firstPassword())
+            .setHolderInvitedMillis(logins.holder().invitedMillis());
     logins.appPasswords().forEach(stored -> result.addAppPasswords(appPassword(stored)));
     logins.pages().forEach(session -> result.addPages(session(session)));
     logins.passkeys().map(PasskeyCodec::passkeys).ifPresent(result::setPasskeys);
@@ -74,7 +76,8 @@ final class LoginStateCodec {
         logins.getSecurityEpoch(),
         logins.hasPasskeys()
             ? Optional.of(PasskeyCodec.passkeys(logins.getPasskeys()))
-            : Optional.empty());
+            : Optional.empty(),
+        new Holder(logins.getHolderFirstPassword(), logins.getHolderInvitedMillis()));
   }
 
   private static AccountProto.Logins.Page session(StoredBrowserSession session) {
@@ -126,6 +129,7 @@ final class LoginStateCodec {
         .setLastUsedDay(
             stored.shown().lastUsed().map(LocalDate::toEpochDay).map(Long::intValue).orElse(0))
         .setDigest(stored.digest())
+        .setIsByPasswordAlone(stored.isByPasswordAlone())
         .build();
   }
 
@@ -138,7 +142,8 @@ final class LoginStateCodec {
                 .collect(Collectors.toSet()),
             Instant.ofEpochSecond(stored.getMade()),
             Optional.of(stored.getLastUsedDay()).filter(day -> day > 0).map(LocalDate::ofEpochDay)),
-        stored.getDigest());
+        stored.getDigest(),
+        stored.getIsByPasswordAlone());
   }
 
   private static TotpEnrollment secondFactor(AccountProto.Logins.SecondFactor factor) {

@@ -72,6 +72,10 @@ public record PasskeyEnrollment(
     return withKeys(keys.stream().filter(key -> !isRemoved.test(key.id())));
   }
 
+  PasskeyEnrollment asSecondFactors() {
+    return withKeys(keys.stream().map(StoredPasskey::asSecondFactor));
+  }
+
   PasskeyEnrollment withRecovery(List<String> digests) {
     return new PasskeyEnrollment(userHandle, keys, digests, usedChallenges);
   }

@@ -7,6 +7,7 @@ import dev.staffetta.account.password.ImportedHashes;
 import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.account.password.PasswordVerifier;
 import dev.staffetta.account.password.SaltedDigest;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
@@ -16,11 +17,15 @@ import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.SecurityNotices;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
+import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -32,6 +37,12 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   private static final AccountDataCodec<Optional<String>> FINGERPRINT =
       AccountDataCodec.optional(
           AccountDataTypes.DECLARED_PASSWORD, ByteString::utf8String, ByteString::fromString);
+
+  private static final AccountDataCodec<List<String>> ENDED =
+      AccountDataCodec.lines(AccountDataTypes.ENDED_PASSWORDS);
+
+  /** A hash and a fingerprint for each of the last three times; each costs a login to check. */
+  private static final int MAX_ENDED = 6;
 
   /** Matches the weak hash schemes that have a salt. */
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
@@ -115,11 +126,15 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
                             account,
                             replyTo ->
                                 new AccountCommand.ChangePassword(
-                                    strong.toString(), Optional.empty(), replyTo))))
+                                    strong.toString(),
+                                    Optional.empty(),
+                                    OptionalLong.empty(),
+                                    true,
+                                    replyTo))))
         .thenRun(
             () ->
                 sessionRevoker.revoke(
-                    account, CredentialTags.ofOwnPassword(), LogoutReason.PASSWORD_CHANGED))
+                    account, CredentialTags.ofHolder(), LogoutReason.PASSWORD_CHANGED))
         .thenCompose(changed -> recordHash(account, hash));
   }
 
@@ -137,6 +152,62 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
             fingerprint ->
                 accountData.update(
                     account, FINGERPRINT, old -> Optional.of(fingerprint.toString())));
+  }
+
+  @Override
+  public CompletionStage<Boolean> wasEnded(AccountId account, String secret, boolean isHash) {
+    return accountData
+        .read(account, ENDED)
+        .thenCompose(
+            ended ->
+                Stages.filter(
+                    ended,
+                    hash ->
+                        isHash
+                            ? passwordVerifier.verifyFingerprint(account, parse(hash), secret)
+                            : passwordVerifier.verify(
+                                account,
+                                PasswordHash.parse(hash),
+                                secret,
+                                HashingQueue.Requester.of(account))))
+        .thenApply(matches -> !matches.isEmpty());
+  }
+
+  /** Keeps the present password from being declared again. */
+  public CompletionStage<Void> rememberEnded(AccountId account) {
+    if (!accountData.canStore(AccountDataTypes.ENDED_PASSWORDS)) {
+      return Stages.done();
+    }
+    return credentialStore
+        .of(account)
+        .thenApply(current -> PasswordHash.parse(current.passwordHash()).stream().toList())
+        .thenCompose(
+            found ->
+                Stages.map(
+                    found,
+                    hash ->
+                        hash instanceof SaltedDigest weak
+                            ? passwordVerifier.wrap(account, weak).thenApply(Object::toString)
+                            : CompletableFuture.completedStage(hash.toString())))
+        .thenCombine(
+            accountData.read(account, FINGERPRINT),
+            (hashes, fingerprint) -> Stream.concat(hashes.stream(), fingerprint.stream()).toList())
+        .thenCompose(
+            added ->
+                accountData.<List<String>, Boolean>change(
+                    account,
+                    ENDED,
+                    old ->
+                        new Change<>(
+                            Optional.of(
+                                Stream.concat(added.stream(), old.stream())
+                                    .distinct()
+                                    .limit(MAX_ENDED)
+                                    .toList()),
+                            Optional.empty(),
+                            true,
+                            /* isRevocation= */ true)))
+        .thenAccept(stored -> {});
   }
 
   /** Deletes the fingerprint. Must be called before the password is changed in any other way. */

@@ -52,6 +52,11 @@ public record StoredPasskey(
         lastUsed);
   }
 
+  StoredPasskey asSecondFactor() {
+    return new StoredPasskey(
+        name, rpId, credentialId, attestedData, transports, false, signCount, created, lastUsed);
+  }
+
   /**
    * A counter that does not rise points to a cloned key. Synced passkeys always send 0 (WebAuthn
    * 7.2).

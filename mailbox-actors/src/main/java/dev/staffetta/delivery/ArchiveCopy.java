@@ -29,6 +29,10 @@ record ArchiveCopy(
    */
   record Archive(
       String domain, Optional<MailAddress> account, Optional<MailAddress> address, String key) {
+    Archive withoutAccount() {
+      return new Archive(domain, Optional.empty(), address, key);
+    }
+
     static Archive of(String domain, DomainSettings settings) {
       return new Archive(
           domain,

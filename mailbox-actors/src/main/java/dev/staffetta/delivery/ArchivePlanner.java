@@ -1,6 +1,7 @@
 package dev.staffetta.delivery;
 
 import com.google.common.collect.Maps;
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.domain.entity.AddressResolution;
@@ -9,6 +10,7 @@ import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.inbound.malware.ScanResult;
 import dev.staffetta.inbound.quarantine.ReleasedMessage;
 import dev.staffetta.limits.DomainQuotas;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,7 @@ public record ArchivePlanner(
     DomainSettingsStore settings,
     DomainQuotas quotas,
     ArchiveAccountWriter accounts,
+    ProtectedAccounts protectedAccounts,
     BooleanSupplier canQueue) {
   private static final Logger log = LoggerFactory.getLogger(ArchivePlanner.class);
 
@@ -81,19 +85,57 @@ public record ArchivePlanner(
                     domain -> {
                       Predicate<String> isOwn = name -> domain.equals(byName.get(name));
                       boolean isSender = senders.stream().anyMatch(isOwn);
-                      return copyFor(
-                          domain,
-                          isSender,
-                          mail,
-                          recipients(
-                              mail,
-                              isSender
-                                  ? steps
-                                  : Maps.filterValues(
-                                      steps, step -> !refused.contains(step.origin())),
-                              isOwn,
-                              isSender));
+                      Map<MailAddress, AliasExpansion.Lookup> known =
+                          isSender
+                              ? steps
+                              : Maps.filterValues(steps, step -> !refused.contains(step.origin()));
+                      List<AccountId> owners =
+                          Stream.concat(
+                                  Stream.concat(
+                                      mail.submitter().stream(), mail.path().redirector().stream()),
+                                  known.values().stream()
+                                      .flatMap(step -> step.resolution().owner().stream()))
+                              .filter(account -> isOwn.test(account.domain()))
+                              .toList();
+                      return archiveFor(domain, owners)
+                          .thenCompose(
+                              archive ->
+                                  copyFor(
+                                      domain,
+                                      archive,
+                                      isSender,
+                                      mail,
+                                      recipients(mail, known, isOwn, isSender)));
                     }));
+  }
+
+  /**
+   * The archive account gets no message of which all owners are beyond its administrators' reach.
+   */
+  private CompletionStage<ArchiveCopy.Archive> archiveFor(Domain domain, List<AccountId> owners) {
+    ArchiveCopy.Archive archive = ArchiveCopy.Archive.of(domain.name(), domain.settings());
+    return archive
+        .account()
+        .filter(any -> !owners.isEmpty())
+        .map(
+            reader ->
+                mayCopyAny(owners, reader)
+                    .thenApply(mayCopy -> mayCopy ? archive : archive.withoutAccount()))
+        .orElseGet(() -> CompletableFuture.completedStage(archive));
+  }
+
+  /** An owner who is unavailable must not hold up the others. */
+  private CompletionStage<Boolean> mayCopyAny(List<AccountId> owners, MailAddress reader) {
+    CompletionStage<Boolean> first = protectedAccounts.mayCopy(owners.get(0), reader);
+    return owners.size() == 1
+        ? first
+        : first
+            .exceptionally(unavailable -> false)
+            .thenCompose(
+                mayCopy ->
+                    mayCopy
+                        ? CompletableFuture.completedStage(true)
+                        : mayCopyAny(owners.subList(1, owners.size()), reader));
   }
 
   /** The domains that send the message on this path, as their names are written. */
@@ -185,14 +227,17 @@ public record ArchivePlanner(
   }
 
   private CompletionStage<List<ArchiveCopy>> copyFor(
-      Domain domain, boolean isSender, DeliveryProgress mail, Set<Recipient> recipients) {
-    if (recipients.isEmpty()) {
+      Domain domain,
+      ArchiveCopy.Archive archive,
+      boolean isSender,
+      DeliveryProgress mail,
+      Set<Recipient> recipients) {
+    if (recipients.isEmpty() || (archive.account().isEmpty() && archive.address().isEmpty())) {
       return CompletableFuture.completedStage(List.of());
     }
     // What a script has removed before a redirect must not reach the next domain's archive.
     SpooledMessage message = mail.version();
     Envelope envelope = mail.path().edit().isPresent() ? mail.envelope() : mail.trace().envelope();
-    ArchiveCopy.Archive archive = ArchiveCopy.Archive.of(domain.name(), domain.settings());
     // Only a domain's own users are stopped when it is full. Other mail has passed RCPT, and its
     // sender and other recipients may be of any tenant.
     boolean needsRoom = isSender && mail.submitter().isPresent() && !mail.isRedirected();

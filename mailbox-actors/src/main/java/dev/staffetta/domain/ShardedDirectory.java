@@ -339,7 +339,13 @@ public final class ShardedDirectory implements Directory {
   @Override
   public CompletionStage<Void> setPassword(
       AccountId account, String password, OptionalLong securityEpoch) {
-    return accounts.setPassword(account, password, securityEpoch);
+    return accounts.setPassword(account, password, securityEpoch, false);
+  }
+
+  @Override
+  public CompletionStage<Void> handOver(
+      AccountId account, String password, OptionalLong securityEpoch) {
+    return accounts.setPassword(account, password, securityEpoch, true);
   }
 
   @Override

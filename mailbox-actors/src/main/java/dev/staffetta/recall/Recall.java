@@ -3,11 +3,13 @@ package dev.staffetta.recall;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Comparators;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.store.deleted.Retention;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @param createdMillis unique within the domain
  * @param expiresMillis until when it can be confirmed, or undone
+ * @param author the tenant whose rights limit the accounts that it reaches; empty for an operator
  */
 public record Recall(
     long createdMillis,
@@ -29,7 +32,8 @@ public record Recall(
     long expiresMillis,
     Trace trace,
     Pass pass,
-    Counts counts) {
+    Counts counts,
+    Optional<Authority> author) {
 
   /** How long a preview can be confirmed. */
   public static final Duration PREVIEW_LIFETIME = Duration.ofDays(1);
@@ -167,7 +171,7 @@ public record Recall(
     }
   }
 
-  static Recall create(Criteria criteria, long createdMillis) {
+  static Recall create(Criteria criteria, long createdMillis, Optional<Authority> author) {
     return new Recall(
         createdMillis,
         criteria,
@@ -175,7 +179,8 @@ public record Recall(
         createdMillis + PREVIEW_LIFETIME.toMillis(),
         new Trace(TimeUnit.MILLISECONDS.toMicros(criteria.untilMillis()), 0, List.of(), false),
         Pass.first(1),
-        Counts.NONE);
+        Counts.NONE,
+        author);
   }
 
   /** The name that administrators use. */
@@ -188,9 +193,19 @@ public record Recall(
     return state.isRunning() ? Math.max(pass.failed(), pass.failedBefore()) : pass.failed();
   }
 
-  Recall confirmed(Instant now) {
+  Recall confirmed(Instant now, Optional<Authority> tenant) {
     return switch (state) {
-      case READY -> begin(State.RECALLING, now.plus(UNDO_PERIOD).toEpochMilli());
+      case READY ->
+          new Recall(
+                  createdMillis,
+                  criteria,
+                  state,
+                  expiresMillis,
+                  trace,
+                  pass,
+                  counts,
+                  tenant.or(() -> author))
+              .begin(State.RECALLING, now.plus(UNDO_PERIOD).toEpochMilli());
       case RECALLING, RECALLED -> this;
       case SEARCHING -> throw refusal("is still searching; confirm it when it is ready");
       case UNDOING, UNDONE -> throw refusal("was undone; start a new one");
@@ -207,12 +222,12 @@ public record Recall(
   }
 
   Recall with(Trace read) {
-    return new Recall(createdMillis, criteria, state, expiresMillis, read, pass, counts);
+    return new Recall(createdMillis, criteria, state, expiresMillis, read, pass, counts, author);
   }
 
   Recall with(Pass advanced, Counts more) {
     return new Recall(
-        createdMillis, criteria, state, expiresMillis, trace, advanced, counts.plus(more));
+        createdMillis, criteria, state, expiresMillis, trace, advanced, counts.plus(more), author);
   }
 
   /** After the last account. A preview does not wait for accounts that are unavailable. */
@@ -226,7 +241,7 @@ public record Recall(
           case RECALLING, RECALLED -> State.RECALLED;
           case UNDOING, UNDONE -> State.UNDONE;
         };
-    return new Recall(createdMillis, criteria, next, expiresMillis, trace, pass, counts);
+    return new Recall(createdMillis, criteria, next, expiresMillis, trace, pass, counts, author);
   }
 
   /** The retention of the removed messages. Its start tells them from those of other recalls. */
@@ -251,7 +266,14 @@ public record Recall(
 
   private Recall begin(State next, long expires) {
     return new Recall(
-        createdMillis, criteria, next, expires, trace, Pass.first(pass.number() + 1), counts);
+        createdMillis,
+        criteria,
+        next,
+        expires,
+        trace,
+        Pass.first(pass.number() + 1),
+        counts,
+        author);
   }
 
   private Refusal refusal(String reason) {

@@ -1,5 +1,6 @@
 package dev.staffetta.recall;
 
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.domain.recipient.RecipientResolver;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.ports.ContentStore;
@@ -33,7 +34,8 @@ public record RecallContext(
     Folders folders,
     ShardedMailboxes mailboxes,
     ContentStore contents,
-    RecalledMail recalledMail) {
+    RecalledMail recalledMail,
+    ProtectedAccounts protectedAccounts) {
 
   Tables tables() {
     return new Tables(store);

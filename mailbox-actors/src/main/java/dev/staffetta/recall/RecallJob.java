@@ -214,25 +214,27 @@ final class RecallJob {
             start -> context.directory().withCurrentAddress(AccountId.ofKey(target.account())))
         .thenCompose(
             account ->
-                // An account that has moved to another domain may be another tenant's. It only
-                // gets back what this recall has taken.
-                account.domain().equals(generation.domain())
-                        || recall.state() == Recall.State.UNDOING
-                    ? Refusal.unless(Refusal.Code.NONEXISTENT, context.folders().tree(account))
-                        .thenCompose(
-                            tree ->
-                                tree.isEmpty()
-                                    ? CompletableFuture.completedStage(Recall.Counts.NONE)
-                                    : visit(
-                                        recall,
-                                        new CopyFinder(
-                                            context,
-                                            generation,
-                                            recall,
-                                            target,
-                                            account,
-                                            tree.get())))
-                    : CompletableFuture.completedStage(Recall.Counts.NONE))
+                isReached(generation, recall, account)
+                    .thenCompose(
+                        isReached ->
+                            isReached
+                                ? Refusal.unless(
+                                        Refusal.Code.NONEXISTENT, context.folders().tree(account))
+                                    .thenCompose(
+                                        tree ->
+                                            tree.isEmpty()
+                                                ? CompletableFuture.completedStage(
+                                                    Recall.Counts.NONE)
+                                                : visit(
+                                                    recall,
+                                                    new CopyFinder(
+                                                        context,
+                                                        generation,
+                                                        recall,
+                                                        target,
+                                                        account,
+                                                        tree.get())))
+                                : CompletableFuture.completedStage(Recall.Counts.NONE)))
         .thenApply(Optional::of)
         .exceptionally(
             failure -> {
@@ -244,6 +246,23 @@ final class RecallJob {
                   Stages.cause(failure).toString());
               return Optional.empty();
             });
+  }
+
+  /**
+   * An account that has moved to another domain may be another tenant's. It only gets back what
+   * this recall has taken.
+   */
+  private CompletionStage<Boolean> isReached(
+      DomainGeneration generation, Recall recall, AccountId account) {
+    boolean isInDomain = account.domain().equals(generation.domain());
+    return recall
+        .author()
+        .filter(any -> isInDomain && recall.state() != Recall.State.UNDOING)
+        .map(author -> context.protectedAccounts().isOpenTo(author, account))
+        .orElseGet(
+            () ->
+                CompletableFuture.completedStage(
+                    isInDomain || recall.state() == Recall.State.UNDOING));
   }
 
   private CompletionStage<Recall.Counts> visit(Recall recall, CopyFinder copies) {

@@ -1,6 +1,7 @@
 package dev.staffetta.recall;
 
 import com.google.common.primitives.Longs;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.Feature;
@@ -41,8 +42,13 @@ public final class Recalls {
     return new Recalls(context);
   }
 
-  /** Starts the search for a preview. The period is shortened to what the trace can have. */
-  public CompletionStage<Recall> search(String domain, Recall.Criteria criteria) {
+  /**
+   * Starts the search for a preview. The period is shortened to what the trace can have.
+   *
+   * @param tenant empty for an operator, as in {@link #confirm}
+   */
+  public CompletionStage<Recall> search(
+      String domain, Recall.Criteria criteria, Optional<Authority> tenant) {
     return context
         .upgradeGate()
         .orRefuse(
@@ -52,7 +58,7 @@ public final class Recalls {
                     () ->
                         requireNoAlias(domain)
                             .thenCompose(checked -> open(domain))
-                            .thenCompose(generation -> create(generation, criteria))));
+                            .thenCompose(generation -> create(generation, criteria, tenant))));
   }
 
   /** The recalls that have not expired, the newest first. */
@@ -70,8 +76,8 @@ public final class Recalls {
   }
 
   /** Starts to remove the messages. May be repeated. */
-  public CompletionStage<Recall> confirm(String domain, String id) {
-    return change(domain, id, recall -> recall.confirmed(context.periodStart()));
+  public CompletionStage<Recall> confirm(String domain, String id, Optional<Authority> tenant) {
+    return change(domain, id, recall -> recall.confirmed(context.periodStart(), tenant));
   }
 
   /** Starts to put the messages back. May be repeated. */
@@ -99,7 +105,8 @@ public final class Recalls {
     return context.tables().generationOfExisting(domain, context.settings());
   }
 
-  private CompletionStage<Recall> create(DomainGeneration generation, Recall.Criteria criteria) {
+  private CompletionStage<Recall> create(
+      DomainGeneration generation, Recall.Criteria criteria, Optional<Authority> tenant) {
     Recall.Criteria traced = withinTrace(criteria);
     return context
         .recalls(generation, MAX_PER_DAY)
@@ -116,7 +123,8 @@ public final class Recalls {
                         .formatted(generation.domain(), MAX_PER_DAY));
               }
               Recall recall =
-                  Recall.create(traced, times.isEmpty() ? now : Math.max(now, times.get(0) + 1));
+                  Recall.create(
+                      traced, times.isEmpty() ? now : Math.max(now, times.get(0) + 1), tenant);
               DomainKey key = generation.key(RecallTables.recall(recall.createdMillis()));
               return write(RecallTables.RECALLS.expecting(key, Optional.empty()), recall);
             });

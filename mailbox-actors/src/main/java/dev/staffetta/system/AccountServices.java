@@ -12,6 +12,7 @@ import dev.staffetta.account.StoredDeclaredPasswords;
 import dev.staffetta.account.StoredQuotas;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.account.oidc.ProviderRegistry;
 import dev.staffetta.account.passkey.PasskeyIndex;
 import dev.staffetta.account.recovery.RecoveryState;
@@ -113,6 +114,7 @@ final class AccountServices {
   final ReplicatedAbuseStore abuseStore;
   final CredentialReset credentialReset;
   final PasswordLinks passwordLinks;
+  final ProtectedAccounts protectedAccounts;
   final BulkAccountReader bulkReader;
 
   private final List<Function<AccountId, CompletionStage<Void>>> removalSteps =
@@ -267,7 +269,9 @@ final class AccountServices {
             authentication.authorities(),
             authentication.authenticator(),
             providers,
+            node.adminRights(),
             node.clock());
+    this.protectedAccounts = new ProtectedAccounts(storage.accountData, node.adminRights());
     this.bulkReader =
         new BulkAccountReader(
             node.store(),
@@ -278,7 +282,8 @@ final class AccountServices {
             directory,
             credentials,
             authentication.appPasswords(),
-            authentication.passkeys(),
+            authentication.twoFactorAuth(),
+            declaredPasswords,
             authentication.revocations(),
             node.upgradeGate());
     this.signatures =

@@ -41,7 +41,6 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.LoginSecurity;
 import dev.staffetta.ports.SecurityNotices;
-import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.relay.route.OutboundAddressFilter;
@@ -65,7 +64,7 @@ final class AuthenticationServices implements AutoCloseable {
   private final Map<MailProtocol, Accounts> accounts = new EnumMap<>(MailProtocol.class);
   private final AppPasswords appPasswords;
   private final ShardedBrowserSessions browserSessions;
-  private final SingleSignOn singleSignOn;
+  private final OidcSingleSignOn singleSignOn;
   private final TwoFactorAuth twoFactorAuth;
   private final AccountAuthorities authorities;
   private final SecurityNotices notices;
@@ -124,6 +123,7 @@ final class AuthenticationServices implements AutoCloseable {
             locator
                 .byKey(account)
                 .thenApply(found -> found.map(AccountLocator.LocatedAccount::account)));
+    ProviderAccessGuard providerGuard = new ProviderAccessGuard(system, providers, links);
     this.authenticator =
         new Authenticator(
             system,
@@ -133,7 +133,7 @@ final class AuthenticationServices implements AutoCloseable {
             revocations,
             settings,
             provisioner,
-            new ProviderAccessGuard(system, providers, links),
+            providerGuard,
             new DisplayNameSync(new DisplayNames(accountData)),
             node.meters(),
             clock);
@@ -146,7 +146,7 @@ final class AuthenticationServices implements AutoCloseable {
             providers,
             oidc,
             clock);
-    this.authorities = new AccountAuthorities(credentials, locator, policies, clock);
+    this.authorities = new AccountAuthorities(credentials, locator, policies, providerGuard, clock);
     for (MailProtocol protocol : MailProtocol.values()) {
       accounts.put(
           protocol,
@@ -214,7 +214,8 @@ final class AuthenticationServices implements AutoCloseable {
                 challenges,
                 node.upgradeGate(),
                 node.blocking()),
-            new EnrolmentAtLogin(authenticator, browserSessions, policies, twoFactorAuth, passkeys),
+            new EnrolmentAtLogin(
+                authenticator, browserSessions, policies, twoFactorAuth, passkeys, clock),
             new ShardedAccountSessions(credentials, revocations, policies, clients, clock));
   }
 
@@ -258,7 +259,7 @@ final class AuthenticationServices implements AutoCloseable {
     return browserSessions;
   }
 
-  SingleSignOn singleSignOn() {
+  OidcSingleSignOn singleSignOn() {
     return singleSignOn;
   }
 

@@ -262,7 +262,12 @@ final class DeliveryServices {
             local.localDelivery(),
             archived);
     ArchivePlanner archives =
-        new ArchivePlanner(accounts.domainSettings, quotas, archiveAccounts, hasOutcomes);
+        new ArchivePlanner(
+            accounts.domainSettings,
+            quotas,
+            archiveAccounts,
+            accounts.protectedAccounts,
+            hasOutcomes);
     this.localCopies =
         new LocalCopySink(
             accounts.domainSettings,

@@ -5,7 +5,9 @@ import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.BulkAccountReader;
 import dev.staffetta.account.LoginRestorer;
 import dev.staffetta.account.auth.AccountAuthorities;
+import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.account.auth.CredentialReset;
+import dev.staffetta.account.auth.OidcSingleSignOn;
 import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.recovery.LinkMailer;
 import dev.staffetta.account.recovery.PasswordRecovery;
@@ -68,7 +70,6 @@ import dev.staffetta.ports.SendAs;
 import dev.staffetta.ports.SenderListStore;
 import dev.staffetta.ports.SendingLimits;
 import dev.staffetta.ports.SieveScriptStore;
-import dev.staffetta.ports.SingleSignOn;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.ports.UsageReport;
@@ -281,7 +282,7 @@ public final class MailSystem implements AutoCloseable {
     return wiring.accounts.authentication.browserSessions();
   }
 
-  public SingleSignOn singleSignOn() {
+  public OidcSingleSignOn singleSignOn() {
     return wiring.accounts.authentication.singleSignOn();
   }
 
@@ -530,6 +531,11 @@ public final class MailSystem implements AutoCloseable {
 
   public Recalls recalls() {
     return wiring.recalls;
+  }
+
+  /** Work that acts for an administrator waits until this has been called. */
+  public void bindAdminRights(AdminRights rights) {
+    wiring.adminRights.complete(rights);
   }
 
   public CredentialReset credentialReset() {

@@ -2,6 +2,7 @@ package dev.staffetta.system;
 
 import dev.staffetta.account.ReplicaAccountReader;
 import dev.staffetta.account.WeakHashUpgrader;
+import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.account.recovery.NoticeMailer;
 import dev.staffetta.admission.AdmissionControl;
@@ -62,6 +63,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -69,6 +71,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Starts the services, entities and background jobs of a {@link MailSystem}, in order. */
 final class MailSystemWiring implements AutoCloseable {
 
+  final CompletableFuture<AdminRights> adminRights = new CompletableFuture<>();
   final String clusterId;
   final StorageServices storage;
   final AccountServices accounts;
@@ -137,6 +140,7 @@ final class MailSystemWiring implements AutoCloseable {
             hosts,
             new OutboundEvents(),
             new WebhookService(system, store, external.clock(), metering.registry()),
+            adminRights,
             expiryClock);
 
     this.deliverability =
@@ -166,7 +170,8 @@ final class MailSystemWiring implements AutoCloseable {
                 accounts.domainSettings,
                 external.names(),
                 new DisabledNotifier(
-                    delivery.deliveries, storage.spool, accounts.languages, node.postmaster()));
+                    delivery.deliveries, storage.spool, accounts.languages, node.postmaster()),
+                adminRights);
 
     new MailEntityStarter(
             settings,
@@ -242,7 +247,8 @@ final class MailSystemWiring implements AutoCloseable {
                 storage.unsharedFolders,
                 storage.mailboxes,
                 contents,
-                accounts.undelete.recalled()),
+                accounts.undelete.recalled(),
+                accounts.protectedAccounts),
             JobTimer.of(system));
     accounts.groupwareStorage.start(JobTimer.of(system));
     new PendingMoves(storage.accountData, storage.mailboxes, clock).start();

@@ -1,6 +1,7 @@
 package dev.staffetta.system;
 
 import dev.staffetta.account.ReplicaAccountReader;
+import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.relay.ShardedRelayQueues;
@@ -15,6 +16,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -36,6 +38,7 @@ record NodeContext(
     EntityHostFactory hosts,
     OutboundEvents outboundEvents,
     WebhookService webhooks,
+    CompletionStage<AdminRights> adminRights,
     Clock expiryClock) {
 
   Clock clock() {

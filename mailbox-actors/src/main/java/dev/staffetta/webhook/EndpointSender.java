@@ -6,7 +6,10 @@ import static dev.staffetta.webhook.WebhookTables.EVENTS;
 import static dev.staffetta.webhook.WebhookTables.STATUSES;
 
 import com.google.common.collect.Comparators;
+import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.Authority;
+import dev.staffetta.ports.Authorities;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.ReplicaReader;
 import dev.staffetta.store.table.Row;
@@ -41,7 +44,8 @@ record EndpointSender(
     WebhookTransport transport,
     WebhookMeters meters,
     InstantSource clock,
-    Function<DisabledNotice, CompletionStage<Void>> notifier) {
+    Function<DisabledNotice, CompletionStage<Void>> notifier,
+    CompletionStage<AdminRights> rights) {
   private static final Logger log = LoggerFactory.getLogger(EndpointSender.class);
   private static final int DELETE_BATCH_SIZE = 500;
   private static final Optional<Instant> AT_ONCE = Optional.of(Instant.EPOCH);
@@ -121,9 +125,42 @@ record EndpointSender(
             .filter(item -> !item.due().isAfter(now))
             .limit(owner.maxRequests())
             .toList();
-    return Stages.map(due, item -> transport.send(owner, round.endpoint(), item.event()))
-        .thenCompose(results -> storeResults(round, due, results))
+    return hasLostCreator(round)
+        .thenCompose(
+            isLost ->
+                isLost
+                    ? disable(round, now)
+                    : Stages.map(due, item -> transport.send(owner, round.endpoint(), item.event()))
+                        .thenCompose(results -> storeResults(round, due, results)))
         .thenApply(done -> AT_ONCE);
+  }
+
+  private CompletionStage<Boolean> hasLostCreator(Round round) {
+    return Optional.of(round.endpoint().getCreator())
+        .filter(text -> !text.isEmpty())
+        .map(Authority::parse)
+        .filter(creator -> !creator.equals(Authority.FILE_TOKEN))
+        .map(
+            creator ->
+                rights
+                    .thenCompose(known -> known.check(creator, round.id().owner().name()))
+                    .thenApply(Authorities.Status.ENDED::equals))
+        .orElseGet(() -> CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Void> disable(Round round, Instant now) {
+    return round
+        .newBatch()
+        .put(
+            STATUSES,
+            round.id(),
+            round.status().toBuilder()
+                .setDisabled(true)
+                .setNoticePending(true)
+                .setLastFailure(now.toEpochMilli())
+                .setLastError("the administrator who added it has lost access")
+                .build())
+        .commit();
   }
 
   private CompletionStage<Void> drop(Round round, List<Item> items, DropReason reason) {

@@ -5,6 +5,7 @@ import static dev.staffetta.webhook.WebhookTables.DROPPED;
 import static dev.staffetta.webhook.WebhookTables.STATUSES;
 
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;
@@ -65,9 +66,11 @@ public final class WebhookAdmin {
   /**
    * Adds an endpoint, which gets every event that happens after the stage completes.
    *
-   * @throws IllegalArgumentException if the URL or an event type is not valid
+   * @param creator a domain's endpoint is disabled when they lose access to the domain @throws
+   *     IllegalArgumentException if the URL or an event type is not valid
    */
-  public CompletionStage<WebhookSecret> add(Owner owner, String url, List<String> events) {
+  public CompletionStage<WebhookSecret> add(
+      Owner owner, String url, List<String> events, Authority creator) {
     StoredEndpoint endpoint =
         StoredEndpoint.newBuilder()
             .setId("wh_" + HexFormat.of().toHexDigits(ContentId.random().low()))
@@ -76,6 +79,7 @@ public final class WebhookAdmin {
             .setCreated(System.currentTimeMillis())
             .setSecret(WebhookSigner.newSecret())
             .setIdKey(WebhookSigner.newSecret())
+            .setCreator(creator.toText())
             .build();
     return upgrade
         .orRefuse(Feature.SENDER_REPUTATION, () -> existing(owner))
@@ -145,9 +149,16 @@ public final class WebhookAdmin {
         .thenApply(rotated -> new WebhookSecret(id, secret));
   }
 
-  /** Enables a disabled endpoint, and ends a pause. */
-  public CompletionStage<Void> enable(Owner owner, String id) {
-    return find(owner, id)
+  /** Enables a disabled endpoint, and ends a pause. The caller takes the place of its creator. */
+  public CompletionStage<Void> enable(Owner owner, String id, Authority creator) {
+    return store
+        .update(
+            owner,
+            all -> {
+              all.getEndpointsBuilder(indexOf(owner, all.getEndpointsList(), id))
+                  .setCreator(creator.toText());
+              return all;
+            })
         .thenCompose(found -> Tables.retry(() -> resetStatus(new EndpointId(owner, id))));
   }
 

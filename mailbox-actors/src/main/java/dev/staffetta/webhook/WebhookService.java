@@ -1,6 +1,7 @@
 package dev.staffetta.webhook;
 
 import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.deliverability.OutboundEvents;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.WebhookEvent;
@@ -54,7 +55,8 @@ public final class WebhookService implements Webhooks {
       AccountLocator accounts,
       DomainSettingsStore domains,
       DnsResolver dns,
-      DisabledNotifier notifier) {
+      DisabledNotifier notifier,
+      CompletionStage<AdminRights> rights) {
     EndpointResolver resolver =
         new EndpointResolver(
             dns,
@@ -63,7 +65,8 @@ public final class WebhookService implements Webhooks {
     WebhookTransport transport =
         new HttpWebhookTransport(system, resolver, WebhookService::defaultTls, REQUEST_TIMEOUT);
     new WebhookDispatcher(
-            new EndpointSender(store, transport, meters, publisher.earliest(), notifier::send),
+            new EndpointSender(
+                store, transport, meters, publisher.earliest(), notifier::send, rights),
             system.executionContext())
         .start(JobTimer.of(system));
     outbound.recordWith(

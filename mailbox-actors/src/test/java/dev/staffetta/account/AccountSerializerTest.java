@@ -70,21 +70,24 @@ class AccountSerializerTest {
                       Set.of(MailProtocol.IMAP, MailProtocol.SMTP),
                       Instant.ofEpochSecond(1_790_000_000L),
                       Optional.of(LocalDate.of(2026, 9, 21))),
-                  "digest"),
+                  "digest",
+                  false),
               new StoredAppPassword(
                   new AppPassword(
                       "backup",
                       Set.of(MailProtocol.JMAP),
                       Instant.ofEpochSecond(1_790_000_001L),
                       Optional.empty()),
-                  "other digest")),
+                  "other digest",
+                  false)),
           List.of(new StoredBrowserSession("token", Instant.ofEpochSecond(1_791_000_000L))),
           Optional.of(new TotpEnrollment("GEZDGNBV", true, 59_666_666, List.of("a", "b"))),
           Optional.empty(),
           Optional.empty(),
           0,
           0,
-          Optional.empty());
+          Optional.empty(),
+          Holder.FIRST);
 
   private static final Map<String, Object> VALUES =
       Map.ofEntries(

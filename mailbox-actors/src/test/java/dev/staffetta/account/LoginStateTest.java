@@ -48,7 +48,8 @@ class LoginStateTest {
     String password = RandomSecret.letters(6);
     assertThat(password).matches("[a-km-np-z]{4}(-[a-km-np-z]{4}){5}");
     LoginState logins =
-        LoginState.NONE.plusAppPassword("phone", IMAP, RandomSecret.digestOfLetters(password), NOW);
+        LoginState.NONE.plusAppPassword(
+            "phone", IMAP, RandomSecret.digestOfLetters(password), false, NOW);
     for (String typed :
         List.of(
             password,
@@ -65,20 +66,22 @@ class LoginStateTest {
   void addingAnAppPasswordIsIdempotentAndLimitedToFifty() {
     LoginState logins = LoginState.NONE;
     for (int i = 0; i < 50; i++) {
-      logins = logins.plusAppPassword("device " + i, IMAP, "digest " + i, NOW);
-      assertThat(logins.plusAppPassword("device " + i, IMAP, "digest " + i, NOW)).isEqualTo(logins);
+      logins = logins.plusAppPassword("device " + i, IMAP, "digest " + i, false, NOW);
+      assertThat(logins.plusAppPassword("device " + i, IMAP, "digest " + i, false, NOW))
+          .isEqualTo(logins);
     }
     LoginState full = logins;
-    assertThatThrownBy(() -> full.plusAppPassword("one more", IMAP, "digest", NOW))
+    assertThatThrownBy(() -> full.plusAppPassword("one more", IMAP, "digest", false, NOW))
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("at most 50");
-    assertThat(full.withoutAppPassword("device 7").plusAppPassword("device 7", IMAP, "x", NOW))
+    assertThat(
+            full.withoutAppPassword("device 7").plusAppPassword("device 7", IMAP, "x", false, NOW))
         .isNotEqualTo(full);
   }
 
   @Test
   void onlyTheFirstLoginOfADayIsRecorded() {
-    LoginState logins = LoginState.NONE.plusAppPassword("phone", IMAP, "digest", NOW);
+    LoginState logins = LoginState.NONE.plusAppPassword("phone", IMAP, "digest", false, NOW);
     LoginState used = logins.afterLogin(MailProtocol.IMAP, Optional.of("phone"), NOW);
     LocalDate today = LocalDate.of(2026, 3, 4);
     assertThat(used.appPasswords().get(0).shown().lastUsed()).hasValue(today);

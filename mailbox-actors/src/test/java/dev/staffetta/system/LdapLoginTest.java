@@ -15,6 +15,7 @@ import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.OperationType;
 import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchScope;
+import dev.staffetta.account.auth.PasswordLinks;
 import dev.staffetta.account.passkey.SoftAuthenticator;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailProtocol;
@@ -171,6 +172,21 @@ class LdapLoginTest {
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS)
         .join();
+  }
+
+  @Test
+  void aUserOfTheDirectoryGetsNoPasswordLinkBeforeTheirFirstLoginEither() throws Exception {
+    try (RunningMailSystem running = running(ldaps())) {
+      running.account("carol@example.com");
+      PasswordLinks links = running.mail().passwordLinks();
+
+      assertThat(
+              RunningMailSystem.await(links.hasLocalPassword(new AccountId("carol@example.com"))))
+          .isFalse();
+      assertThat(
+              RunningMailSystem.await(links.hasLocalPassword(new AccountId("alice@example.com"))))
+          .isTrue();
+    }
   }
 
   @Test

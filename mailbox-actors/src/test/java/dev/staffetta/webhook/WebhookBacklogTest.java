@@ -64,7 +64,12 @@ class WebhookBacklogTest {
   private final List<CompletableFuture<AttemptResult>> hanging = new CopyOnWriteArrayList<>();
   private final EndpointSender sender =
       new EndpointSender(
-          store, (any, endpoint, event) -> respond(endpoint, event), meters, CLOCK, this::onNotice);
+          store,
+          (any, endpoint, event) -> respond(endpoint, event),
+          meters,
+          CLOCK,
+          this::onNotice,
+          new CompletableFuture<>());
   private final List<DisabledNotice> notices = new CopyOnWriteArrayList<>();
   private volatile CompletionStage<Void> noticeResult = Stages.done();
   private volatile int status = 200;

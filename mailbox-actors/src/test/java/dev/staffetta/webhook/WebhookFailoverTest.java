@@ -4,6 +4,7 @@ import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.system.MailCluster;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.webhook.WebhookReceiver.Request;
@@ -29,7 +30,10 @@ class WebhookFailoverTest {
       MailSystem mail = cluster.node(2).mail();
       receiver.respond(500, Map.of());
       String secret =
-          await(mail.webhooks().add(Owner.OPERATOR, receiver.url(), List.of())).secret();
+          await(
+                  mail.webhooks()
+                      .add(Owner.OPERATOR, receiver.url(), List.of(), Authority.FILE_TOKEN))
+              .secret();
       await(mail.directory().addDomain("example.com"));
       for (int i = 0; i < ACCOUNTS; i++) {
         await(mail.directory().addAccount(new AccountId("u" + i + "@example.com"), "password"));

@@ -1,9 +1,11 @@
 package dev.staffetta.node;
 
+import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.access.Customers;
 import dev.staffetta.admin.access.SupportAccess;
 import dev.staffetta.admin.access.TokenSweep;
+import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.config.Settings;
@@ -39,8 +41,21 @@ final class AdminAccessFactory {
     AccessControl access = new AccessControl(mail, tables, new DomainRemovals(store), clock);
     services.bind(AccessControl.class, access);
     mail.erasureJob().addOrphanSweep(new TokenSweep(access, new DomainRemovals(store)));
-    mail.passwordLinks().onUse(auditor::passwordLinkUsed);
-    mail.passwordLinks().checkIssuersWith(access::hasAuthority);
+    mail.passwordLinks()
+        .onUse(
+            (link, account, client) ->
+                auditor
+                    .passwordLinkUsed(link, account, client)
+                    .thenCompose(audited -> access.afterPasswordLink(link, account)));
+    AccountInspector inspector = new AccountInspector(mail);
+    mail.singleSignOn()
+        .onNewUser(
+            account ->
+                mail.credentialReset()
+                    .reset(account, RandomSecret.token())
+                    .thenCompose(reset -> inspector.revokeAll(account))
+                    .thenCompose(revoked -> access.demote(account)));
+    mail.bindAdminRights(access);
     services.bind(SupportAccess.class, supportAccess(system, mail, store));
     mail.startHoldNotices(access::administratorsOf);
     mail.quarantine().notifier().setAdministrators(access::administratorsOf);

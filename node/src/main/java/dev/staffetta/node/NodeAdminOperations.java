@@ -4,7 +4,6 @@ import dev.staffetta.abuse.AbuseAdministration;
 import dev.staffetta.abuse.hold.HoldService;
 import dev.staffetta.account.auth.CredentialReset;
 import dev.staffetta.account.auth.PasswordLinks;
-import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.admin.account.AccountSearch;
 import dev.staffetta.admin.account.AccountSummaries;
@@ -221,14 +220,7 @@ final class NodeAdminOperations implements AdminOperations {
     services.bind(AccountSearch.class, new AccountSearch(mail.directory().listing(), summaries));
     services.bind(CredentialReset.class, mail.credentialReset());
     services.bind(AbuseAdministration.class, mail.abuse());
-    services.bind(
-        AccountInspector.class,
-        new AccountInspector(
-            mail.directory(),
-            mail.sharing(),
-            mail.accountData(),
-            mail.recoveryAddresses(),
-            services.supplier(AccessControl.class).get()));
+    services.bind(AccountInspector.class, new AccountInspector(mail));
     services.bind(UsageReport.class, mail.usage());
     services.bind(Plans.class, mail.plans());
     services.bind(DomainCatalog.class, mail.catalog());

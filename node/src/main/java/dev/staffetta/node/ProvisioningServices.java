@@ -68,7 +68,6 @@ final class ProvisioningServices {
                 services.tables(),
                 services.get(AccessControl.class),
                 services.get(AccountInspector.class),
-                services.get(MigrationAdmin.class),
                 gate,
                 Materializer.matFromSystem(system),
                 Clock.systemUTC())));

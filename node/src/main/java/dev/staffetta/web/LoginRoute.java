@@ -244,7 +244,8 @@ final class LoginRoute extends OwnAccountRoute {
   }
 
   private CompletionStage<HttpResponse> addAppPassword(Requester requester, JsonNode json) {
-    return (text(json, "password").isEmpty() && !json.has("passkey")
+    boolean isBySingleSignOn = text(json, "password").isEmpty() && !json.has("passkey");
+    return (isBySingleSignOn
             ? context()
                 .access()
                 .singleSignOn()
@@ -259,7 +260,8 @@ final class LoginRoute extends OwnAccountRoute {
                         requester.account(),
                         text(json, "name"),
                         scope(json),
-                        requester.securityEpoch()))
+                        requester.securityEpoch(),
+                        !isBySingleSignOn))
         .thenApply(
             password ->
                 JmapHttpResponses.json(

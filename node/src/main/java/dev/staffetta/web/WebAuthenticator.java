@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -174,7 +175,19 @@ public final class WebAuthenticator {
     CachedLogin entry = new CachedLogin(new CompletableFuture<>(), new CompletableFuture<>());
     CachedLogin cached = loginCache.putIfAbsent(key, entry);
     if (cached != null) {
-      return cached.login();
+      // Its timer does not see the clock jump, as after the machine was suspended.
+      return cached
+          .login()
+          .thenCompose(
+              login -> {
+                if (!login.authority().hasExpired(Instant.now())) {
+                  return cached.login();
+                }
+                loginCache.remove(key, cached);
+                cached.ended().complete(null);
+                return CompletableFuture.failedStage(
+                    new Refusal(Refusal.Code.NOPERM, "the login has expired"));
+              });
     }
     // The account may revoke the login while its password is still being verified.
     Runnable evict = () -> loginCache.remove(key, entry);

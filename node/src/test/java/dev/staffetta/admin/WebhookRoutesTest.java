@@ -77,6 +77,33 @@ class WebhookRoutesTest {
   }
 
   @Test
+  void aTenantsWebhookIsDisabledWhenItsCreatorLosesAccessUntilAnotherEnablesIt() {
+    ApiClient tenant = NODE.tenant("hooked.example", "a");
+    String list = "/v1/webhooks?domain=hooked.example";
+    String id =
+        tenant
+            .issue("{'name':'leaver'}")
+            .ok("POST " + list, "{'url':'https://hooks.example/'}")
+            .path("id")
+            .asText();
+    String change = "PUT /v1/accounts/a@hooked.example/password";
+
+    tenant.ok("DELETE /v1/tokens/leaver");
+    tenant.ok(change, "{'password':'another-long-password'}");
+    SOON.untilAsserted(
+        () ->
+            assertThat(tenant.ok("GET " + list).toString())
+                .contains("disabled", "has lost access"));
+
+    tenant.ok("POST /v1/webhooks/" + id + "/enable?domain=hooked.example");
+    tenant.ok(change, "{'password':'a-third-long-password'}");
+    SOON.untilAsserted(
+        () ->
+            assertThat(tenant.ok("GET " + list).toString())
+                .doesNotContain("disabled", "has lost access"));
+  }
+
+  @Test
   void aMoveIsReportedForBothDomains() {
     NODE.tenant("from.example", "a");
     NODE.tenant("to.example");

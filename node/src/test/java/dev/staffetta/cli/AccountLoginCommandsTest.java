@@ -52,16 +52,21 @@ class AccountLoginCommandsTest {
   }
 
   @Test
-  void aNewPasswordTakesAppPasswordsWithItOnlyIfAsked() {
+  void aNewPasswordEndsAppPasswordsUnlessItIsForTheSameUser() {
     String phone = printed("account", "app-password", "add", ALICE, "phone");
-    assertThat(node.runWithPassword("other secret", "account", "passwd", ALICE)).isZero();
-    assertThat(node.logsIn(ALICE, phone)).isTrue();
-    assertThat(
-            node.runWithPassword(
-                "third secret", "account", "passwd", "--remove-app-passwords", ALICE))
+    assertThat(node.runWithPassword("other secret", "account", "passwd", "--same-user", ALICE))
         .isZero();
+    assertThat(node.logsIn(ALICE, phone)).isTrue();
+    assertThat(node.runWithPassword("third secret", "account", "passwd", ALICE)).isZero();
     assertThat(node.logsIn(ALICE, phone)).isFalse();
     assertThat(node.logsIn(ALICE, "third secret")).isTrue();
+
+    String tablet = printed("account", "app-password", "add", ALICE, "tablet");
+    assertThat(
+            node.runWithPassword(
+                "last secret", "account", "passwd", "--same-user", "--remove-app-passwords", ALICE))
+        .isZero();
+    assertThat(node.logsIn(ALICE, tablet)).isFalse();
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.store.jobs.Job;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class RecallFailoverTest {
       soon()
           .until(
               () -> cluster.nodes().stream().allMatch(node -> node.store().isPaused(Job.RECALL)));
-      await(first.mail().recalls().confirm(DOMAIN, id));
+      await(first.mail().recalls().confirm(DOMAIN, id, Optional.empty()));
       int partition = first.store().partitionOf(DOMAIN);
       int leader =
           IntStream.rangeClosed(1, 3)
@@ -89,7 +90,8 @@ class RecallFailoverTest {
             .recalls()
             .search(
                 DOMAIN,
-                new Recall.Criteria("", "evil.example", "", 0, System.currentTimeMillis() + 1000)));
+                new Recall.Criteria("", "evil.example", "", 0, System.currentTimeMillis() + 1000),
+                Optional.empty()));
   }
 
   private static Recall awaitState(TestNode node, String id, Recall.State state) {

@@ -288,7 +288,8 @@ class RecallTest {
             1,
             ready.trace(),
             ready.pass(),
-            ready.counts());
+            ready.counts(),
+            ready.author());
     assertThat(mail.storedKeys("expired.example")).hasSizeGreaterThan(1);
 
     await(

@@ -433,7 +433,7 @@ class PasskeyLoginTest {
     InvocationHandler interrupted =
         (proxy, method, arguments) ->
             real.directory()
-                .setPassword(account, (String) arguments[1])
+                .handOver(account, (String) arguments[1], OptionalLong.empty())
                 .thenCompose(
                     done ->
                         isFirst.getAndSet(false)
@@ -449,7 +449,8 @@ class PasskeyLoginTest {
                 directory,
                 real.credentials(),
                 real.appPasswords(),
-                real.passkeys(),
+                real.factors(),
+                real.declared(),
                 real.sessions(),
                 real.upgrade())
             .reset(account, TestNode.PASSWORD));
@@ -458,7 +459,8 @@ class PasskeyLoginTest {
     assertThatThrownBy(() -> TestNode.await(real.directory().setPassword(account, "late", epoch)))
         .hasMessageContaining("secured meanwhile");
     Set<MailProtocol> imap = Set.of(MailProtocol.IMAP);
-    assertThatThrownBy(() -> TestNode.await(real.appPasswords().add(account, "late", imap, epoch)))
+    assertThatThrownBy(
+            () -> TestNode.await(real.appPasswords().add(account, "late", imap, epoch, true)))
         .hasMessageContaining("secured meanwhile");
     assertThat(isLoggedIn(sam.session(sam.tryPassword("")))).isTrue();
   }

@@ -26,7 +26,7 @@ import java.util.Set;
  * @param securityEpoch the account's at login; securing or removing the account raises it, which
  *     ends all authority of an earlier epoch
  * @param passwordChanges how often the account's password had been changed at login; counts only
- *     for {@link #OWN_PASSWORD} and {@link #UNCHANGED_PASSWORD}
+ *     for {@link #OWN_PASSWORD}, {@link #UNCHANGED_PASSWORD} and {@link #SAME_HOLDER}
  */
 public record Authority(
     Kind kind,
@@ -61,6 +61,11 @@ public record Authority(
 
   /** Depends on no credential, but ends with a new password; see {@link #untilNewPassword}. */
   public static final String UNCHANGED_PASSWORD = "unchanged password";
+
+  /**
+   * Depends on no credential, but ends with a handover; see {@link #untilHandover}. Never stored.
+   */
+  public static final String SAME_HOLDER = "same holder";
 
   /** Stands for a count that an earlier release did not store. No real count exceeds it. */
   public static final long NOT_STORED = Long.MAX_VALUE;
@@ -133,25 +138,20 @@ public record Authority(
    * ends when the account is secured or removed. A token's authority is returned as it is.
    */
   public Authority outlivingCredential() {
-    return kind == Kind.ACCOUNT
-        ? new Authority(
-            kind, id, NO_CREDENTIAL, protocols, isReadOnly, Optional.empty(), securityEpoch, 0)
-        : this;
+    return dependingOn(NO_CREDENTIAL);
   }
 
   /** As {@link #outlivingCredential}, but it also ends when the account gets a new password. */
   public Authority untilNewPassword() {
-    return kind == Kind.ACCOUNT
-        ? new Authority(
-            kind,
-            id,
-            UNCHANGED_PASSWORD,
-            protocols,
-            isReadOnly,
-            Optional.empty(),
-            securityEpoch,
-            passwordChanges)
-        : this;
+    return dependingOn(UNCHANGED_PASSWORD);
+  }
+
+  /**
+   * As {@link #outlivingCredential}, but it also ends when an administrator hands the account over
+   * by setting its password. It is for secrets that the holder has created, such as tokens.
+   */
+  public Authority untilHandover() {
+    return dependingOn(SAME_HOLDER);
   }
 
   /** The stored form, which any Jackson mapper also uses for a field of this type. */
@@ -208,6 +208,20 @@ public record Authority(
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("a stored authority is not valid JSON", e);
     }
+  }
+
+  private Authority dependingOn(String other) {
+    return kind == Kind.ACCOUNT
+        ? new Authority(
+            kind,
+            id,
+            other,
+            protocols,
+            isReadOnly,
+            Optional.empty(),
+            securityEpoch,
+            passwordChanges)
+        : this;
   }
 
   private static Authority unlimited(

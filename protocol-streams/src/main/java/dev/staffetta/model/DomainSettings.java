@@ -307,7 +307,7 @@ public record DomainSettings(Map<String, String> values) {
           "sessions-since",
           SettingType.TIME,
           INTERNAL,
-          "The end of the last suspension; earlier browser sessions have ended.");
+          "Earlier browser sessions have ended, by a suspension or a required second factor.");
 
   public static final DomainSetting<String> SUPPORT_ACCESS =
       define(

@@ -22,14 +22,20 @@ public interface AppPasswords {
    * @param name the mail client or device: one non-empty line, unique within the account
    * @param protocols the allowed protocols, at least one
    * @param securityEpoch of the user's login; it is refused if the account has been secured since
+   * @param isByPassword whether the user has asked for it with their password, and not by single
+   *     sign-on
    * @return the password, formatted for display; case, spaces and hyphens do not matter
    */
   CompletionStage<String> add(
-      AccountId account, String name, Set<MailProtocol> protocols, OptionalLong securityEpoch);
+      AccountId account,
+      String name,
+      Set<MailProtocol> protocols,
+      OptionalLong securityEpoch,
+      boolean isByPassword);
 
   /** Creates an app password for an administrator. */
   default CompletionStage<String> add(AccountId account, String name, Set<MailProtocol> protocols) {
-    return add(account, name, protocols, OptionalLong.empty());
+    return add(account, name, protocols, OptionalLong.empty(), false);
   }
 
   /** Lists an account's app passwords, oldest first. */

@@ -18,7 +18,13 @@ public interface DeclaredPasswords {
   /** Whether the password is still the one that this hash set, even if it was rehashed since. */
   CompletionStage<Boolean> hasHash(AccountId account, String hash);
 
-  /** Sets a password by its hash, and ends the sessions of the old one. */
+  /**
+   * Whether the account had this password, or this declared hash, when it was recently secured or
+   * offboarded.
+   */
+  CompletionStage<Boolean> wasEnded(AccountId account, String secret, boolean isHash);
+
+  /** As {@link Directory#handOver}, by the password's hash. */
   CompletionStage<Void> setHash(AccountId account, String hash);
 
   /** Records that a new account was imported with this hash, for {@link #hasHash}. */

@@ -131,11 +131,17 @@ public interface Directory extends DkimKeys, Quotas, Aliases {
   }
 
   /**
-   * Sets a password, unless the account has been secured meanwhile.
+   * Sets a password for the same user, unless the account has been secured meanwhile.
    *
    * @param securityEpoch of the user's login or link; empty for an administrator
    */
   CompletionStage<Void> setPassword(AccountId account, String password, OptionalLong securityEpoch);
+
+  /**
+   * As {@link #setPassword}, for somebody who may be another person. It also ends the other ways in
+   * which the former holder could log in, such as app passwords and the recovery address.
+   */
+  CompletionStage<Void> handOver(AccountId account, String password, OptionalLong securityEpoch);
 
   /** The account's last successful password login; empty if none is known. */
   CompletionStage<Optional<LastLogin>> lastLogin(AccountId account);

@@ -23,19 +23,25 @@ public record OutboundActions(String sharedPrefix) {
     }
   }
 
+  /** Whether the active script, or one that it may include (RFC 6609), has such a command. */
+  public boolean mayRunIn(SieveScripts scripts) {
+    return reachable(scripts).anyMatch(text -> !of(text).isEmpty());
+  }
+
   /**
    * The {@link #recipients} of the active script, and of the others if it may include them (RFC
    * 6609).
    */
   public static List<String> activeRecipients(SieveScripts scripts) {
+    return reachable(scripts).flatMap(text -> recipients(text).stream()).distinct().toList();
+  }
+
+  private static Stream<String> reachable(SieveScripts scripts) {
     boolean mayInclude =
         scripts.active().filter(script -> includesOthers(script.text())).isPresent();
     return scripts.all().stream()
         .filter(script -> script.isActive() || mayInclude)
-        .map(SieveScript::text)
-        .flatMap(text -> recipients(text).stream())
-        .distinct()
-        .toList();
+        .map(SieveScript::text);
   }
 
   /** The targets of {@code redirect} and {@code notify}; variables are not expanded. */

@@ -4,6 +4,7 @@ import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.account.auth.AccountLocator.LocatedAccount;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
@@ -17,7 +18,11 @@ import java.util.concurrent.CompletionStage;
  * {@link Authorities} for accounts and the file token. Only the admin API knows its named tokens.
  */
 public record AccountAuthorities(
-    CredentialStore credentials, AccountLocator locator, LoginPolicy.Lookup policies, Clock clock)
+    CredentialStore credentials,
+    AccountLocator locator,
+    LoginPolicy.Lookup policies,
+    ProviderAccessGuard provider,
+    Clock clock)
     implements Authorities {
 
   @Override
@@ -42,6 +47,42 @@ public record AccountAuthorities(
     return credentials
         .of(account)
         .thenApply(now -> now.authorityOf(account, Authority.UNCHANGED_PASSWORD));
+  }
+
+  /**
+   * As {@link #check}, for an administrator's token, which is also suspended while their provider
+   * refuses them.
+   */
+  public CompletionStage<Status> checkAtProvider(Authority authority) {
+    return check(authority)
+        .thenCompose(
+            status ->
+                status != Status.VALID
+                    ? CompletableFuture.completedStage(status)
+                    : locator
+                        .byKey(authority.account().orElseThrow())
+                        .thenCompose(
+                            found ->
+                                Stages.filter(
+                                    found.stream().toList(),
+                                    one -> provider.isRefused(one.account())))
+                        .thenApply(refused -> refused.isEmpty() ? status : Status.SUSPENDED));
+  }
+
+  /**
+   * Whether a login needed more than the password: the account has a second factor, or it was a
+   * single sign-on.
+   */
+  public CompletionStage<Boolean> isStrong(AccountId account, Optional<String> credential) {
+    return credentials
+        .of(account)
+        .thenApply(Credentials::logins)
+        .thenApply(
+            logins ->
+                logins.requiresSecondFactor()
+                    || logins.pages().stream()
+                        .anyMatch(
+                            session -> session.isOf(credential) && LoginPolicy.isVouched(session)));
   }
 
   private CompletionStage<Status> check(Authority authority, AccountId account) {

@@ -374,6 +374,16 @@ public final class Authenticator {
   }
 
   /**
+   * As {@link #isDirectoryAccount}, but it asks the directory about a user who has not logged in
+   * yet.
+   */
+  CompletionStage<Boolean> isInDirectory(AccountId account, Credentials credentials) {
+    return ldapVerifier.isEmpty() || isDirectoryAccount(credentials)
+        ? CompletableFuture.completedStage(ldapVerifier.isPresent())
+        : ldapVerifier.get().findsUser(account);
+  }
+
+  /**
    * Checks that an LDAP user still exists: app passwords stop working when the user has left the
    * directory.
    */

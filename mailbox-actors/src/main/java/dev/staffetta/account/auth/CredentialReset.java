@@ -4,13 +4,16 @@ import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginCommand;
 import dev.staffetta.account.LoginState;
+import dev.staffetta.account.StoredDeclaredPasswords;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AppPasswords;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -19,7 +22,8 @@ public record CredentialReset(
     Directory directory,
     CredentialStore credentials,
     AppPasswords appPasswords,
-    ShardedPasskeys passkeys,
+    TwoFactorAuth factors,
+    StoredDeclaredPasswords declared,
     SessionRevoker sessions,
     RollingUpgradeGate upgrade) {
   private static final int MAX_ATTEMPTS = 3;
@@ -31,15 +35,13 @@ public record CredentialReset(
    *     later, still accepts earlier access tokens and stored authority
    */
   public record Result(
-      int appPasswords,
-      int passkeys,
-      boolean isLdapAccount,
-      boolean hasTwoFactorAuth,
-      boolean isFinal) {}
+      int appPasswords, int passkeys, boolean isLdapAccount, boolean hadTotp, boolean isFinal) {}
 
   /** Safe to repeat. */
   public CompletionStage<Result> reset(AccountId account, String password) {
-    return logins(account)
+    return declared
+        .rememberEnded(account)
+        .thenCompose(remembered -> logins(account))
         .thenCompose(before -> reset(account, password, before, before.passwordChanges(), 1));
   }
 
@@ -57,13 +59,13 @@ public record CredentialReset(
                         after -> {
                           if (after.passwordChanges() <= passwordChanges + 1
                               && after.appPasswords().isEmpty()
-                              && after.storedPasskeys().isEmpty()) {
+                              && !after.requiresSecondFactor()) {
                             return CompletableFuture.completedStage(
                                 new Result(
                                     before.appPasswords().size(),
                                     before.storedPasskeys().size(),
                                     before.elsewhere().isPresent(),
-                                    after.hasTotp(),
+                                    before.hasTotp(),
                                     isFinal));
                           }
                           if (attempt == MAX_ATTEMPTS) {
@@ -77,14 +79,14 @@ public record CredentialReset(
   }
 
   /**
-   * The password goes first: without its passkeys, the account would accept the old one alone. The
-   * epoch is raised last, when no credential is left that could log in to it.
+   * The password goes first: without its second factors, the account would accept the old one
+   * alone. The epoch is raised last, when no credential is left that could log in to it.
    */
   private CompletionStage<Boolean> replaceCredentials(AccountId account, String password) {
     return directory
-        .setPassword(account, password)
+        .handOver(account, password, OptionalLong.empty())
         .thenRun(() -> sessions.revoke(account, LogoutReason.PASSWORD_CHANGED))
-        .thenCompose(revoked -> passkeys.removeAll(account))
+        .thenCompose(revoked -> factors.disable(account))
         .thenCompose(removed -> appPasswords.removeAll(account))
         .thenCompose(removed -> raiseEpoch(account));
   }

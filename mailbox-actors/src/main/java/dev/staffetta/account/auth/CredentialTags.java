@@ -21,6 +21,11 @@ public final class CredentialTags {
     return Set.of(PASSWORD, BROWSER_SESSION);
   }
 
+  /** The tags that a handover revokes. */
+  public static Set<String> ofHolder() {
+    return Set.of(PASSWORD, BROWSER_SESSION, APP);
+  }
+
   /** The tags of a mail client that logged in with the account password. */
   static Set<String> password() {
     return Set.of(PASSWORD);
@@ -31,8 +36,10 @@ public final class CredentialTags {
     return Set.of("token");
   }
 
-  static Set<String> appPassword(String name) {
-    return Set.of(APP, oneAppPassword(name));
+  static Set<String> appPassword(String name, boolean isByPasswordAlone) {
+    return isByPasswordAlone
+        ? Set.of(APP, oneAppPassword(name), PASSWORD)
+        : Set.of(APP, oneAppPassword(name));
   }
 
   static String oneAppPassword(String name) {

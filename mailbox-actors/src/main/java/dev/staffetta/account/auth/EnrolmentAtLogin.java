@@ -10,6 +10,7 @@ import dev.staffetta.model.RelyingParty;
 import dev.staffetta.ports.RequiredEnrolment;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.sasl.ClientCredentials;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +21,8 @@ public record EnrolmentAtLogin(
     ShardedBrowserSessions sessions,
     LoginPolicy.Lookup policies,
     TwoFactorAuth totp,
-    ShardedPasskeys passkeys)
+    ShardedPasskeys passkeys,
+    Clock clock)
     implements RequiredEnrolment {
 
   @Override
@@ -101,6 +103,12 @@ public record EnrolmentAtLogin(
                             throw new Refusal(
                                 Refusal.Code.NOPERM,
                                 "the account has nothing to set up; log in again");
+                          }
+                          if (!policy.allowsEnrolment(
+                              login.credentials().logins(), clock.instant())) {
+                            throw new Refusal(
+                                Refusal.Code.NOPERM,
+                                "the time to set up two-factor authentication is over; ask your administrator for a password link");
                           }
                           return login;
                         }));

@@ -277,6 +277,15 @@ final class LdapPasswordVerifier {
         .thenApply(wasStored -> wasStored ? LdapResult.WRONG_NOW : LdapResult.WRONG);
   }
 
+  /** Whether the directory has the user; refused temporarily during an outage. */
+  CompletionStage<Boolean> findsUser(AccountId account) {
+    return ask(() -> directory.hasUser(account), Requester.of(account))
+        .exceptionally(
+            failure -> {
+              throw unavailable();
+            });
+  }
+
   /**
    * Whether the user of an app password still exists in the directory. During an outage, its last
    * answer to this node applies, or else true.

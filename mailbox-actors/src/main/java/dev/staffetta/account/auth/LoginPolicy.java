@@ -1,10 +1,12 @@
 package dev.staffetta.account.auth;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.AccountSessions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -13,9 +15,19 @@ import java.util.concurrent.CompletionStage;
  * What a domain demands of its accounts' logins.
  *
  * @param twoFactorDeadline if a second factor is required: from when a password alone opens nothing
- * @param sessionsSince if the domain was ever suspended: earlier browser sessions have ended
+ * @param enrolmentDeadline from when the password alone no longer sets up that factor
+ * @param sessionsSince earlier browser sessions have ended, by a suspension of the domain or a
+ *     deadline that has since been lifted
  */
-public record LoginPolicy(Optional<Instant> twoFactorDeadline, Optional<Instant> sessionsSince) {
+public record LoginPolicy(
+    Optional<Instant> twoFactorDeadline,
+    Optional<Instant> enrolmentDeadline,
+    Optional<Instant> sessionsSince) {
+  /**
+   * How long users have at least to set up a factor, also after an administrator has let them in.
+   */
+  private static final Duration ENROLMENT_PERIOD = Duration.ofDays(7);
+
   /** Reads the policy of an account's domain. */
   public interface Lookup {
     /** Costs no round trip if the account has just been located. */
@@ -24,7 +36,18 @@ public record LoginPolicy(Optional<Instant> twoFactorDeadline, Optional<Instant>
 
   public static LoginPolicy of(DomainSettings settings) {
     return new LoginPolicy(
-        settings.twoFactorDeadline(), settings.get(DomainSettings.SESSIONS_SINCE));
+        settings.twoFactorDeadline(),
+        settings
+            .twoFactorDeadline()
+            .map(
+                deadline ->
+                    Comparators.max(
+                        deadline,
+                        settings
+                            .get(DomainSettings.TWO_FACTOR_SINCE)
+                            .orElse(Instant.EPOCH)
+                            .plus(ENROLMENT_PERIOD))),
+        settings.get(DomainSettings.SESSIONS_SINCE));
   }
 
   boolean requiresFactor() {
@@ -33,6 +56,13 @@ public record LoginPolicy(Optional<Instant> twoFactorDeadline, Optional<Instant>
 
   boolean requiresEnrolment(LoginState logins) {
     return requiresFactor() && !logins.requiresSecondFactor();
+  }
+
+  /** Otherwise whoever steals the password of an idle account could make it their own. */
+  boolean allowsEnrolment(LoginState logins, Instant now) {
+    return enrolmentDeadline.map(now::isBefore).orElse(true)
+        || logins.last().isEmpty()
+        || now.minus(ENROLMENT_PERIOD).toEpochMilli() < logins.holder().invitedMillis();
   }
 
   boolean isPastDeadline(Instant now) {
@@ -57,21 +87,26 @@ public record LoginPolicy(Optional<Instant> twoFactorDeadline, Optional<Instant>
         .map(session -> endOf(session, logins));
   }
 
+  static boolean isVouched(LoginState.StoredBrowserSession session) {
+    return session
+        .details()
+        .filter(details -> details.method() == AccountSessions.LoginMethod.SINGLE_SIGN_ON)
+        .isPresent();
+  }
+
   /** When a session ends. Single sign-on leaves the second factor to the provider. */
   Instant endOf(LoginState.StoredBrowserSession session, LoginState logins) {
     Instant created = session.details().map(AccountSessions.Details::created).orElse(Instant.EPOCH);
     if (sessionsSince.filter(created::isBefore).isPresent()) {
       return Instant.EPOCH;
     }
-    boolean isVouched =
-        session
-            .details()
-            .filter(details -> details.method() == AccountSessions.LoginMethod.SINGLE_SIGN_ON)
-            .isPresent();
+
     return twoFactorDeadline
         .filter(
             deadline ->
-                requiresEnrolment(logins) && !isVouched && deadline.isBefore(session.until()))
+                requiresEnrolment(logins)
+                    && !isVouched(session)
+                    && deadline.isBefore(session.until()))
         .orElse(session.until());
   }
 }

@@ -45,6 +45,10 @@ public final class OidcSingleSignOn implements SingleSignOn {
   private final Function<AccountId, CompletionStage<Void>> removeRecoveryAddress;
   private final Function<AccountId, CompletionStage<Void>> endSessions;
   private final Clock clock;
+  private volatile Function<AccountId, CompletionStage<?>> newUserStep =
+      account ->
+          CompletableFuture.failedStage(
+              new Refusal(Refusal.Code.UNAVAILABLE, "the node is still starting"));
 
   public OidcSingleSignOn(
       ProviderRegistry providers,
@@ -67,6 +71,11 @@ public final class OidcSingleSignOn implements SingleSignOn {
     this.removeRecoveryAddress = removeRecoveryAddress;
     this.endSessions = endSessions;
     this.clock = clock;
+  }
+
+  /** Sets what ends all access of an account's former user, when another one logs in to it. */
+  public void onNewUser(Function<AccountId, CompletionStage<?>> step) {
+    newUserStep = step;
   }
 
   @Override
@@ -244,9 +253,8 @@ public final class OidcSingleSignOn implements SingleSignOn {
       case REFUSED_USER -> endSessions.apply(account);
       case OTHER_USER -> {
         log.info(
-            "{} is now another user at the provider; removing its app passwords, passkeys and sessions",
-            account);
-        yield removeCredentials(account);
+            "{} is now another user at the provider; ending all access of the former one", account);
+        yield newUserStep.apply(account).thenAccept(ended -> {});
       }
     };
   }

@@ -37,21 +37,13 @@ public final class PasswordLinks {
   private final ProviderRegistry providers;
   private final Clock clock;
 
-  private volatile IssuerCheck issuerCheck =
-      (issuer, since, account) ->
-          CompletableFuture.failedStage(
-              new Refusal(Refusal.Code.UNAVAILABLE, "the node is still starting"));
+  private final CompletionStage<AdminRights> rights;
 
   private volatile UseListener useListener = (link, account, client) -> Stages.done();
 
   /** Records that a link has set a password. Must not fail. */
   public interface UseListener {
     CompletionStage<Void> used(PasswordLink link, AccountId account, InetAddress client);
-  }
-
-  /** Tells whether an issuer may still change an account, with the roles that they had then. */
-  public interface IssuerCheck {
-    CompletionStage<Boolean> hasAuthority(Authority issuer, Instant since, AccountId account);
   }
 
   private record Verified(AccountId account, PasswordLink link) {}
@@ -63,7 +55,9 @@ public final class PasswordLinks {
       Authorities authorities,
       Authenticator authenticator,
       ProviderRegistry providers,
+      CompletionStage<AdminRights> rights,
       Clock clock) {
+    this.rights = rights;
     this.accountData = accountData;
     this.directory = directory;
     this.credentials = credentials;
@@ -75,10 +69,6 @@ public final class PasswordLinks {
 
   public void onUse(UseListener listener) {
     useListener = listener;
-  }
-
-  public void checkIssuersWith(IssuerCheck check) {
-    issuerCheck = check;
   }
 
   /** Replaces the account's link, and returns the token for the new one's URL. */
@@ -156,7 +146,7 @@ public final class PasswordLinks {
 
   /** Whether somebody who acted at that time could set the account's password now. */
   public CompletionStage<Boolean> hasAuthority(Authority issuer, Instant since, AccountId account) {
-    return issuerCheck.hasAuthority(issuer, since, account);
+    return rights.thenCompose(known -> known.hasAuthority(issuer, since, account));
   }
 
   /** Empty if a link has expired, or one of its authorities has ended for good. */
@@ -194,9 +184,15 @@ public final class PasswordLinks {
 
   /** A failure puts the link back. If the password has changed after all, that ends it. */
   private CompletionStage<Void> setPassword(Verified verified, String password) {
-    return directory
-        .setPassword(
-            verified.account(), password, OptionalLong.of(verified.link().user().securityEpoch()))
+    OptionalLong epoch = OptionalLong.of(verified.link().user().securityEpoch());
+    return credentials
+        .of(verified.account())
+        .thenCompose(
+            current ->
+                // What was prepared for an account's first user is theirs.
+                current.logins().passwordChanges() == 0 && current.logins().last().isEmpty()
+                    ? directory.setPassword(verified.account(), password, epoch)
+                    : directory.handOver(verified.account(), password, epoch))
         .exceptionallyCompose(
             failure ->
                 Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE
@@ -242,19 +238,25 @@ public final class PasswordLinks {
   private CompletionStage<Credentials> requireLocalPassword(AccountId account) {
     return credentials
         .of(account)
-        .thenCombine(
-            providers.of(account.domain()),
-            (current, provider) -> {
-              if (authenticator.isDirectoryAccount(current)
-                  || provider.filter(found -> !found.allowsLocalPasswords()).isPresent()) {
-                throw new Refusal(
-                    Refusal.Code.CANNOT,
-                    "the password of "
-                        + account
-                        + " is kept in the organization's directory; change it there");
-              }
-              return current;
-            });
+        .thenCompose(
+            current ->
+                authenticator
+                    .isInDirectory(account, current)
+                    .thenCombine(
+                        providers.of(account.domain()),
+                        (isInDirectory, provider) -> {
+                          if (isInDirectory
+                              || provider
+                                  .filter(found -> !found.allowsLocalPasswords())
+                                  .isPresent()) {
+                            throw new Refusal(
+                                Refusal.Code.CANNOT,
+                                "the password of "
+                                    + account
+                                    + " is kept in the organization's directory; change it there");
+                          }
+                          return current;
+                        }));
   }
 
   private static CompletionStage<Void> require(CompletionStage<Boolean> check) {

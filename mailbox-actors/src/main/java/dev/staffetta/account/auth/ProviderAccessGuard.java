@@ -58,7 +58,7 @@ public final class ProviderAccessGuard {
                 throw new Refusal(
                     Refusal.Code.NOPERM, "this domain requires single sign-on or an app password");
               }
-              return check(provider, account);
+              return provider.isPresent() ? check(provider, account) : requireNotRefused(account);
             })
         .thenAccept(
             verdict ->
@@ -72,6 +72,28 @@ public final class ProviderAccessGuard {
                                   : Refusal.Code.UNAVAILABLE,
                               reason.text());
                         }));
+  }
+
+  /** Whether the provider has refused the user, after asking it if that is due. */
+  CompletionStage<Boolean> isRefused(AccountId account) {
+    return providers
+        .of(account.domain())
+        .thenCompose(provider -> check(provider, account))
+        .thenCompose(checked -> links.wasRefused(account));
+  }
+
+  private CompletionStage<Optional<AccountLinks.Verdict>> requireNotRefused(AccountId account) {
+    return links
+        .wasRefused(account)
+        .thenApply(
+            wasRefused -> {
+              if (wasRefused) {
+                throw new Refusal(
+                    Refusal.Code.NOPERM,
+                    "the former identity provider has disabled this user; an administrator can unlink the account");
+              }
+              return Optional.empty();
+            });
   }
 
   /**

@@ -174,11 +174,18 @@ public final class ShardedAccounts implements Accounts {
             });
   }
 
-  /** When a login with the account password ends because the domain requires a second factor. */
+  /** When a login by the password alone ends because the domain requires a second factor. */
   private CompletionStage<Optional<Instant>> passwordDeadline(VerifiedLogin login) {
-    return login.appPassword().isPresent()
+    return login.appPassword().isPresent() && !isByPasswordAlone(login)
         ? CompletableFuture.completedStage(Optional.empty())
         : policies.of(login.account()).thenApply(policy -> requireInGrace(policy, login));
+  }
+
+  private static boolean isByPasswordAlone(VerifiedLogin login) {
+    return login
+        .appPassword()
+        .filter(app -> login.credentials().logins().isByPasswordAlone(app.name()))
+        .isPresent();
   }
 
   private Optional<Instant> requireInGrace(LoginPolicy policy, VerifiedLogin login) {
@@ -216,7 +223,7 @@ public final class ShardedAccounts implements Accounts {
       if (!used.get().opens().contains(protocol)) {
         throw new Refusal(Refusal.Code.NOPERM, "this app password is not valid for " + protocol);
       }
-      return CredentialTags.appPassword(used.get().name());
+      return CredentialTags.appPassword(used.get().name(), isByPasswordAlone(login));
     }
     if (login.credentials().logins().requiresSecondFactor()) {
       throw new Refusal(

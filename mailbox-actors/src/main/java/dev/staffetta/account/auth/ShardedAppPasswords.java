@@ -45,21 +45,33 @@ public final class ShardedAppPasswords implements AppPasswords {
 
   @Override
   public CompletionStage<String> add(
-      AccountId account, String name, Set<MailProtocol> protocols, OptionalLong securityEpoch) {
+      AccountId account,
+      String name,
+      Set<MailProtocol> protocols,
+      OptionalLong securityEpoch,
+      boolean isByPassword) {
     if (protocols.equals(EnumSet.allOf(MailProtocol.class))
         && !upgradeGate.isOpen(Feature.GROUPWARE)) {
       // The default keeps working during an upgrade, with the protocols that older nodes know.
       return create(
-          account, name, EnumSet.complementOf(EnumSet.of(MailProtocol.DAV)), securityEpoch);
+          account,
+          name,
+          EnumSet.complementOf(EnumSet.of(MailProtocol.DAV)),
+          securityEpoch,
+          isByPassword);
     }
     return protocols.contains(MailProtocol.DAV)
         ? upgradeGate.orRefuse(
-            Feature.GROUPWARE, () -> create(account, name, protocols, securityEpoch))
-        : create(account, name, protocols, securityEpoch);
+            Feature.GROUPWARE, () -> create(account, name, protocols, securityEpoch, isByPassword))
+        : create(account, name, protocols, securityEpoch, isByPassword);
   }
 
   private CompletionStage<String> create(
-      AccountId account, String name, Set<MailProtocol> protocols, OptionalLong securityEpoch) {
+      AccountId account,
+      String name,
+      Set<MailProtocol> protocols,
+      OptionalLong securityEpoch,
+      boolean isByPassword) {
     String password = RandomSecret.letters(LETTER_GROUPS);
     String digest = RandomSecret.digestOfLetters(password);
     try {
@@ -76,7 +88,8 @@ public final class ShardedAppPasswords implements AppPasswords {
                   credentialStore.change(
                       account,
                       replyTo ->
-                          new AddAppPassword(validName, protocols, digest, securityEpoch, replyTo)))
+                          new AddAppPassword(
+                              validName, protocols, digest, securityEpoch, isByPassword, replyTo)))
           .thenApply(done -> password);
     } catch (Refusal refusal) {
       return CompletableFuture.failedStage(refusal);

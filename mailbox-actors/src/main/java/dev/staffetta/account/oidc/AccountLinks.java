@@ -107,6 +107,18 @@ public final class AccountLinks {
                     .orElse(new Verdict(Status.UNLINKED, provider.recheckInterval())));
   }
 
+  /** Whether a provider has refused the account's user, even one that the domain no longer has. */
+  public CompletionStage<Boolean> wasRefused(AccountId account) {
+    return providers
+        .everHad(account.domain())
+        .thenCompose(
+            mayBeLinked ->
+                mayBeLinked
+                    ? read(account)
+                        .thenApply(link -> link.filter(AccountLink::isRefused).isPresent())
+                    : CompletableFuture.completedStage(false));
+  }
+
   /** Whether the account has logged in at a provider. */
   public CompletionStage<Boolean> isLinked(AccountId account) {
     return read(account).thenApply(Optional::isPresent);

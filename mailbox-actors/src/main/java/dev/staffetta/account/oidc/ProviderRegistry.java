@@ -94,6 +94,13 @@ public final class ProviderRegistry {
     };
   }
 
+  /** Whether anybody has logged in at a provider of the domain. Costs no round trip. */
+  CompletionStage<Boolean> everHad(String domain) {
+    return settings
+        .cached(domain)
+        .thenApply(found -> found.get(DomainSettings.OIDC_KEY).isPresent());
+  }
+
   /** Whether any domain has a provider, as of a few seconds ago. */
   public boolean isOffered() {
     return isOffered;

@@ -1,6 +1,7 @@
 package dev.staffetta.account.recovery;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.smtp.grammar.SmtpPathSyntax;
@@ -13,9 +14,14 @@ import java.util.Optional;
  *
  * @param issuer the administrator who proposed it; empty if the user did
  * @param holder the account on this cluster that had the address; empty for a remote address
+ * @param passwordChanges of its own account when it was proposed; 0 if that was not stored
  */
 public record ConfirmedAddress(
-    MailAddress address, Instant proposed, Optional<Authority> issuer, Optional<Authority> holder) {
+    MailAddress address,
+    Instant proposed,
+    Optional<Authority> issuer,
+    Optional<Authority> holder,
+    long passwordChanges) {
 
   /** Empty for an empty line. */
   public static Optional<ConfirmedAddress> parse(String line) {
@@ -27,7 +33,8 @@ public record ConfirmedAddress(
                     address,
                     Instant.parse(fields.get(1)),
                     authority(fields.get(2)),
-                    authority(fields.get(3))));
+                    authority(fields.get(3)),
+                    Long.parseLong(Iterables.get(fields, 4, "0"))));
   }
 
   public String line() {
@@ -36,7 +43,8 @@ public record ConfirmedAddress(
         address.toString(),
         proposed.toString(),
         issuer.map(Authority::toText).orElse(""),
-        holder.map(Authority::toText).orElse(""));
+        holder.map(Authority::toText).orElse(""),
+        Long.toString(passwordChanges));
   }
 
   private static Optional<Authority> authority(String field) {

@@ -13,9 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Checks that a recovery address is still what was confirmed (decision 0276). An administrator's
- * proposal is valid while they could set the password. An address on this cluster is valid while
- * the same account has it, and that has not been secured and is not suspended.
+ * Checks that a recovery address is still what was confirmed (decision 0276). It ends when its
+ * account is handed over. An administrator's proposal is valid while they could set the password.
+ * An address on this cluster is valid while the same account has it, and that has not been secured
+ * and is not suspended.
  */
 public record RecoveryAddressVerifier(
     PasswordLinks passwordLinks,
@@ -39,7 +40,15 @@ public record RecoveryAddressVerifier(
         .issuer()
         .map(issuer -> passwordLinks.hasAuthority(issuer, confirmed.proposed(), account))
         .orElseGet(() -> CompletableFuture.completedStage(true))
-        .thenCombine(hasSameHolder(confirmed), Boolean::logicalAnd);
+        .thenCombine(hasSameHolder(confirmed), Boolean::logicalAnd)
+        .thenCombine(
+            authorities.check(
+                Authority.ofAccount(
+                    account,
+                    Authority.SAME_HOLDER,
+                    Authority.NOT_STORED,
+                    confirmed.passwordChanges())),
+            (isValid, user) -> isValid && user != Authorities.Status.ENDED);
   }
 
   /** Empty for a remote address; refused for a hosted one that is not one account's. */

@@ -147,7 +147,8 @@ public record StoredRecoveryAddresses(
             link.created(),
             Optional.of(link.issuer().outlivingCredential())
                 .filter(issuer -> !isOwn(verified.account(), issuer)),
-            verified.holder());
+            verified.holder(),
+            link.user().passwordChanges());
     return data.update(
         verified.account(),
         RecoveryState.CODEC,

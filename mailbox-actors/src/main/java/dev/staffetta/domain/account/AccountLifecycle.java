@@ -79,7 +79,7 @@ public record AccountLifecycle(
   }
 
   public CompletionStage<Void> setPassword(
-      AccountId account, String password, OptionalLong securityEpoch) {
+      AccountId account, String password, OptionalLong securityEpoch, boolean isHandover) {
     return validate(account, () -> requirePassword(password))
         .thenCompose(valid -> passwords.hash(account, valid))
         .thenCompose(
@@ -92,7 +92,7 @@ public record AccountLifecycle(
                                 account,
                                 SecurityNotices.Kind.PASSWORD_CHANGED,
                                 "",
-                                () -> changePassword(account, hash, securityEpoch))));
+                                () -> changePassword(account, hash, securityEpoch, isHandover))));
   }
 
   public CompletionStage<Void> remove(AccountId account) {
@@ -152,7 +152,7 @@ public record AccountLifecycle(
   }
 
   private CompletionStage<Void> changePassword(
-      AccountId account, PasswordHash hash, OptionalLong securityEpoch) {
+      AccountId account, PasswordHash hash, OptionalLong securityEpoch, boolean isHandover) {
     return events
         .around(
             WebhookEvent.Type.ACCOUNT_PASSWORD_CHANGED,
@@ -162,11 +162,13 @@ public record AccountLifecycle(
                     account,
                     replyTo ->
                         new AccountCommand.ChangePassword(
-                            hash.toString(), Optional.empty(), securityEpoch, replyTo)))
+                            hash.toString(), Optional.empty(), securityEpoch, isHandover, replyTo)))
         .thenAccept(
             done ->
                 revocations.revoke(
-                    account, CredentialTags.ofOwnPassword(), LogoutReason.PASSWORD_CHANGED));
+                    account,
+                    isHandover ? CredentialTags.ofHolder() : CredentialTags.ofOwnPassword(),
+                    LogoutReason.PASSWORD_CHANGED));
   }
 
   private CompletionStage<Void> remove(AccountId account, boolean isKept) {

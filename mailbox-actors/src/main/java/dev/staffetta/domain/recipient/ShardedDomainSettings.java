@@ -1,5 +1,6 @@
 package dev.staffetta.domain.recipient;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import dev.staffetta.account.AccountAddressValidator;
@@ -134,7 +135,7 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
             .thenApply(done -> false);
   }
 
-  /** Records when a second factor becomes required, and when a suspension ends. */
+  /** Records when a second factor becomes required, and until when sessions have ended. */
   private Map<String, String> withTimes(DomainSettings before, Map<String, String> changes) {
     DomainSettings after = before.with(changes);
     Map<String, String> all = new HashMap<>(changes);
@@ -146,6 +147,16 @@ public final class ShardedDomainSettings implements DomainSettingsStore {
         && after.get(DomainSettings.SUSPENSION).isEmpty()
         && upgrade.isOpen(Feature.SIGN_IN_SECURITY)) {
       all.put(DomainSettings.SESSIONS_SINCE.name(), now);
+    }
+    // Relaxing the requirement must not revive the sessions that its deadline has ended.
+    if (before.twoFactorDeadline().filter(Instant.now()::isAfter).isPresent()
+        && !after.twoFactorDeadline().equals(before.twoFactorDeadline())) {
+      long since =
+          Comparators.max(
+                  before.twoFactorDeadline().get(),
+                  before.get(DomainSettings.SESSIONS_SINCE).orElse(Instant.EPOCH))
+              .toEpochMilli();
+      all.putIfAbsent(DomainSettings.SESSIONS_SINCE.name(), Long.toString(since));
     }
     return all;
   }

@@ -3,6 +3,7 @@ package dev.staffetta.account.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.account.CredentialIds;
+import dev.staffetta.account.Holder;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
@@ -18,7 +19,7 @@ class LoginPolicyTest {
   private static final Instant DEADLINE = Instant.parse("2030-01-01T00:00:00Z");
   private static final Instant LATER = DEADLINE.plusSeconds(60);
   private static final LoginPolicy REQUIRED =
-      new LoginPolicy(Optional.of(DEADLINE), Optional.empty());
+      new LoginPolicy(Optional.of(DEADLINE), Optional.of(DEADLINE), Optional.empty());
 
   @Test
   void aPasswordLoginStaysOnlyIfItEndsByTheDeadline() {
@@ -54,6 +55,7 @@ class LoginPolicyTest {
         Optional.empty(),
         0,
         0,
-        Optional.empty());
+        Optional.empty(),
+        Holder.FIRST);
   }
 }

@@ -151,13 +151,13 @@ class SessionRevokerTest {
     long now = System.nanoTime();
     revocations.watch(
         ALICE,
-        CredentialTags.appPassword("phone"),
+        CredentialTags.appPassword("phone", false),
         (credentials, policy) -> true,
         now,
         reason -> phone.incrementAndGet());
     revocations.watch(
         ALICE,
-        CredentialTags.appPassword("tablet"),
+        CredentialTags.appPassword("tablet", false),
         (credentials, policy) -> true,
         now,
         reason -> tablet.incrementAndGet());

@@ -76,7 +76,11 @@ class SecurityNoticeLogTest {
             NOW,
             Optional.of(
                 new ConfirmedAddress(
-                    new MailAddress("a", "example.net"), NOW, Optional.empty(), Optional.empty())),
+                    new MailAddress("a", "example.net"),
+                    NOW,
+                    Optional.empty(),
+                    Optional.empty(),
+                    0)),
             "b@example.org",
             true,
             Optional.empty());

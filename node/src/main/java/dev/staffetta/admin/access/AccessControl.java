@@ -1,6 +1,8 @@
 package dev.staffetta.admin.access;
 
-import dev.staffetta.admin.access.Administrators.Grant;
+import dev.staffetta.account.auth.AccountAuthorities;
+import dev.staffetta.account.auth.AdminRights;
+import dev.staffetta.account.auth.PasswordLink;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
@@ -9,7 +11,6 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Authorities.Status;
 import dev.staffetta.ports.BrowserSessions;
 import dev.staffetta.ports.Directory;
@@ -20,19 +21,20 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Authenticates named tokens and console sessions, and holds the rules of tenant isolation that
  * need stored data. Nothing is cached, so a revocation takes effect on all nodes at once.
  */
-public final class AccessControl {
+public final class AccessControl implements AdminRights {
   /** Maximum number of domains per token or account; each costs a lookup per request. */
   static final int MAX_DOMAINS = 200;
 
@@ -44,16 +46,14 @@ public final class AccessControl {
   private static final CompletionStage<Optional<Caller>> NO_CALLER =
       CompletableFuture.completedStage(Optional.empty());
 
-  private static final CompletionStage<Standing> ENDED =
-      CompletableFuture.completedStage(Standing.ENDED);
-
   final TokenStore tokens;
   final Administrators administrators;
   final Tenancies tenancies;
   final BrowserSessions sessions;
   final Directory directory;
   final Clock clock;
-  private final Authorities accounts;
+  final AuthorityResolver resolver;
+  private final AccountAuthorities accounts;
 
   public AccessControl(MailSystem mail, Tables tables, DomainRemovals removals, Clock clock) {
     this.tokens = new TokenStore(tables);
@@ -63,6 +63,15 @@ public final class AccessControl {
     this.directory = mail.directory();
     this.clock = clock;
     this.accounts = mail.authorities();
+    this.resolver =
+        new AuthorityResolver(
+            tokens,
+            administrators,
+            tenancies,
+            new LoginIssuers(mail.accountData()),
+            accounts,
+            directory,
+            clock);
   }
 
   /** Whether a bearer token has the format of a named token. */
@@ -114,6 +123,12 @@ public final class AccessControl {
             session -> {
               session.left().run();
               return callerOf(session.account())
+                  .thenCompose(
+                      found ->
+                          withStrength(
+                              found,
+                              session.account(),
+                              Optional.of(session.authority().credential())))
                   .thenApply(
                       found -> found.map(caller -> caller.loggedInWith(session.authority())));
             })
@@ -126,7 +141,7 @@ public final class AccessControl {
 
   /** The caller for an already authenticated account; empty if it administers no domain. */
   public CompletionStage<Optional<Caller>> authenticateAccount(AccountId account) {
-    return callerOf(account);
+    return callerOf(account).thenCompose(found -> withStrength(found, account, Optional.empty()));
   }
 
   /**
@@ -134,17 +149,116 @@ public final class AccessControl {
    * its password, mail or TOTP would give the caller access to that domain.
    */
   public CompletionStage<Void> requireAuthorityOver(Caller caller, AccountId account) {
-    return administrators
-        .grantsOf(account)
+    return mayManage(caller, account)
         .thenAccept(
-            grants -> {
-              if (!grants.stream()
-                  .allMatch(grant -> caller.administers(grant.tenancy().domain()))) {
+            isAllowed -> {
+              if (!isAllowed) {
                 throw new Refusal(
                     Refusal.Code.NOPERM,
                     account + " administers a domain that you do not; ask the operator");
               }
             });
+  }
+
+  /** Whether the caller administers every domain that the account does. */
+  public CompletionStage<Boolean> mayManage(Caller caller, AccountId account) {
+    return caller.isOperator()
+        ? CompletableFuture.completedStage(true)
+        : administeredBy(account)
+            .thenApply(domains -> domains.stream().allMatch(caller::administers));
+  }
+
+  @Override
+  public CompletionStage<Boolean> mayManage(Authority authority, AccountId account) {
+    return resolver
+        .standingOf(authority, Long.MAX_VALUE)
+        .thenCompose(
+            now ->
+                now.caller()
+                    .map(caller -> mayManage(caller, account))
+                    .orElseGet(() -> CompletableFuture.completedStage(false)));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isAsProtected(MailAddress reader, AccountId account) {
+    return administeredBy(account)
+        .thenCompose(
+            domains ->
+                domains.stream().allMatch(reader.domain()::equals)
+                    ? CompletableFuture.completedStage(true)
+                    : directory
+                        .findAccount(reader)
+                        .thenCompose(
+                            found -> Stages.flatMap(found.stream().toList(), this::administeredBy))
+                        .thenCombine(
+                            callersOf(reader.domain()),
+                            (ofReader, callers) ->
+                                callers.stream()
+                                    .filter(
+                                        caller -> ofReader.stream().allMatch(caller::administers))
+                                    .allMatch(
+                                        caller -> domains.stream().allMatch(caller::administers))));
+  }
+
+  /** The roles that an account could have granted, because their grantor was not stored. */
+  public CompletionStage<List<String>> suspectRoles(AccountId account) {
+    return resolver
+        .rolesOf(account)
+        .thenCompose(
+            own ->
+                Stages.flatMap(
+                    own,
+                    role ->
+                        administrators
+                            .list(role.tenancy())
+                            .thenCompose(
+                                all ->
+                                    Stages.map(
+                                        all.stream()
+                                            .filter(
+                                                other ->
+                                                    other.grant().grantor().isEmpty()
+                                                        && other.grant().sinceMillis()
+                                                            > role.sinceMillis())
+                                            .toList(),
+                                        other -> directory.withCurrentAddress(other.account())))
+                            .thenApply(
+                                others ->
+                                    others.stream()
+                                        .map(
+                                            other ->
+                                                other.address()
+                                                    + " administers "
+                                                    + role.tenancy().domain())
+                                        .toList())));
+  }
+
+  /**
+   * Call it before a caller ends an account's roles, so that they keep their own if that account
+   * granted them.
+   */
+  public CompletionStage<Void> inheritRoles(
+      Caller caller, AccountId account, Predicate<String> isLost) {
+    return originalIssuerOf(caller)
+        .thenCompose(
+            heir ->
+                heir.kind() == Caller.Kind.ACCOUNT
+                    ? administrators.inherit(AccountId.ofKey(heir.id()), account, isLost)
+                    : Stages.done());
+  }
+
+  /** Records the handover by an administrator's link. Never fails: the password has been set. */
+  public CompletionStage<Void> afterPasswordLink(PasswordLink link, AccountId account) {
+    return issuerOf(link.issuer(), link.created().toEpochMilli())
+        .thenCompose(
+            issuer ->
+                Stages.each(
+                    issuer.stream().toList(), caller -> loginIssuers().replace(caller, account)))
+        .exceptionally(unavailable -> null);
+  }
+
+  public LoginIssuers loginIssuers() {
+    return resolver.issuers();
   }
 
   /**
@@ -168,12 +282,12 @@ public final class AccessControl {
             });
   }
 
-  /** Whether the issuer of a link or recovery address could set the account's password now. */
+  @Override
   public CompletionStage<Boolean> hasAuthority(
       Authority authority, Instant since, AccountId account) {
     return issuerOf(authority, since.toEpochMilli())
         .thenCombine(
-            administrators.grantsOf(account),
+            resolver.rolesOf(account),
             (issuer, grants) ->
                 issuer.isPresent()
                     && issuer.get().administers(account.domain())
@@ -181,9 +295,10 @@ public final class AccessControl {
                         .allMatch(grant -> issuer.get().administers(grant.tenancy().domain())));
   }
 
-  /** Checks the stored authority of any caller, which must also still administer a domain. */
+  @Override
   public CompletionStage<Status> check(Authority authority, String domain) {
-    return standingOf(authority, Long.MAX_VALUE)
+    return resolver
+        .standingOf(authority, Long.MAX_VALUE)
         .thenApply(
             now ->
                 now.passedTo(now.caller().filter(caller -> caller.administers(domain))).status());
@@ -191,7 +306,8 @@ public final class AccessControl {
 
   /** Refuses unless a stored authority may now change an alias, or the account at an address. */
   public CompletionStage<Void> requireMayChange(Authority authority, MailAddress address) {
-    return standingOf(authority, Long.MAX_VALUE)
+    return resolver
+        .standingOf(authority, Long.MAX_VALUE)
         .thenApply(
             now ->
                 now.active()
@@ -219,7 +335,7 @@ public final class AccessControl {
 
   /** Whether an account administers any domain. */
   public CompletionStage<Boolean> isAdministrator(AccountId account) {
-    return administrators.grantsOf(account).thenApply(grants -> !grants.isEmpty());
+    return resolver.rolesOf(account).thenApply(grants -> !grants.isEmpty());
   }
 
   /** Ends an account's roles that no domain lists, as after a promotion. Returns their domains. */
@@ -232,14 +348,15 @@ public final class AccessControl {
     return tenancies
         .find(domain)
         .thenCompose(tenancy -> Stages.flatMap(tenancy.stream().toList(), administrators::list))
+        .thenCompose(all -> Stages.filter(all, one -> resolver.hasGrantor(one.grant())))
         .thenCompose(all -> Stages.map(all, one -> findExisting(one.account())))
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
   /** The domains that an account administers. */
   public CompletionStage<List<String>> administeredBy(AccountId account) {
-    return administrators
-        .grantsOf(account)
+    return resolver
+        .rolesOf(account)
         .thenApply(grants -> grants.stream().map(grant -> grant.tenancy().domain()).toList());
   }
 
@@ -264,14 +381,37 @@ public final class AccessControl {
                     .orElse(itself));
   }
 
+  /** The tenant's administrators and tokens, also those that are suspended. */
+  private CompletionStage<List<Caller>> callersOf(String domain) {
+    CompletionStage<List<Optional<Caller>>> ofTokens =
+        tenancies
+            .find(domain)
+            .thenCompose(
+                tenancy ->
+                    Stages.flatMap(
+                        tenancy.stream().toList(),
+                        found -> tokens.list(found.id(), "", "", 2 * TokenIssuer.MAX_PER_SCOPE)))
+            .thenCompose(
+                all ->
+                    Stages.map(
+                        all, token -> resolver.standingOf(token).thenApply(Standing::caller)));
+    return administratorsOf(domain)
+        .thenCompose(all -> Stages.map(all, resolver::administratorOf))
+        .thenCombine(
+            ofTokens,
+            (some, others) ->
+                Stream.concat(some.stream(), others.stream()).flatMap(Optional::stream).toList());
+  }
+
   /** The access that a token gives now. */
   CompletionStage<Optional<Caller>> callerOf(StoredToken token) {
-    return standingOf(token).thenApply(Standing::active);
+    return resolver.standingOf(token).thenApply(Standing::active);
   }
 
   /** The access that an account has now. */
   CompletionStage<Optional<Caller>> callerOf(AccountId account) {
-    return administratorOf(account, Long.MAX_VALUE)
+    return resolver
+        .administratorOf(account)
         .thenCompose(
             caller ->
                 caller.isEmpty()
@@ -296,84 +436,28 @@ public final class AccessControl {
 
   /** The access that a stored authority gives now, by the grants that it had when it was stored. */
   CompletionStage<Optional<Caller>> issuerOf(Authority authority, long storedMillis) {
-    return standingOf(authority, storedMillis).thenApply(Standing::active);
+    return resolver.standingOf(authority, storedMillis).thenApply(Standing::active);
   }
 
-  private CompletionStage<Standing> standingOf(Authority authority, long storedMillis) {
-    return switch (authority.kind()) {
-      case FILE_TOKEN ->
-          CompletableFuture.completedStage(new Standing(Status.VALID, Optional.of(Caller.ROOT)));
-      case ADMIN_TOKEN ->
-          tokens
-              .find(authority.id())
-              .thenCompose(token -> token.map(this::standingOf).orElse(ENDED));
-      case ACCOUNT ->
-          accounts
-              .check(authority)
-              .thenCombine(
-                  administratorOf(authority.account().orElseThrow(), storedMillis),
-                  (status, caller) -> new Standing(status, caller).passedTo(caller));
-    };
-  }
-
-  private CompletionStage<Standing> standingOf(StoredToken token) {
-    if (token.hasExpired(clock.instant())) {
-      return ENDED;
-    }
-    return standingOf(token.issuer().toAuthority(), token.createdMillis())
+  /** Leaves out the other domains that require a second factor, unless the login had one. */
+  private CompletionStage<Optional<Caller>> withStrength(
+      Optional<Caller> found, AccountId account, Optional<String> credential) {
+    List<Tenancy> others =
+        found.stream()
+            .flatMap(caller -> caller.tenancies().stream())
+            .filter(tenancy -> !tenancy.domain().equals(account.domain()))
+            .toList();
+    return Stages.filter(others, tenancy -> tenancies.requiresFactor(tenancy, clock.instant()))
         .thenCompose(
-            issuer ->
-                issuer
-                    .caller()
-                    .map(known -> limitedTo(token, known))
-                    .orElse(NO_CALLER)
-                    .thenApply(issuer::passedTo));
-  }
-
-  /** Counts only the grants made at or before {@code sinceMillis}. */
-  private CompletionStage<Optional<Caller>> administratorOf(AccountId account, long sinceMillis) {
-    return administrators
-        .grantsOf(account)
-        .thenApply(all -> all.stream().filter(grant -> grant.sinceMillis() <= sinceMillis).toList())
-        .thenCombine(
-            directory.withCurrentAddress(account),
-            (grants, current) ->
-                grants.isEmpty() ? Optional.empty() : Optional.of(administrator(current, grants)));
-  }
-
-  private CompletionStage<Optional<Caller>> limitedTo(StoredToken token, Caller issuer) {
-    boolean isOperator = token.tenancies().isEmpty() && issuer.isOperator();
-    CompletionStage<List<Tenancy>> scope =
-        issuer.isOperator()
-            ? tenancies.current(token.tenancies())
-            : CompletableFuture.completedStage(
-                token.tenancies().stream().filter(issuer.tenancies()::contains).toList());
-    return scope.thenApply(
-        remainingScope ->
-            remainingScope.isEmpty() && !isOperator
-                ? Optional.empty()
-                : Optional.of(
-                    new Caller(
-                        Caller.Kind.TOKEN,
-                        token.id(),
-                        token.name(),
-                        isOperator,
-                        remainingScope,
-                        token.readOnly(),
-                        token.expires())));
-  }
-
-  private static Caller administrator(AccountId account, List<Grant> grants) {
-    return new Caller(
-        Caller.Kind.ACCOUNT,
-        account.key(),
-        account.address(),
-        false,
-        grants.stream().map(Grant::tenancy).toList(),
-        false,
-        grants.stream()
-            .flatMap(grant -> grant.expiresMillis().stream())
-            .min(Comparator.naturalOrder())
-            .map(Instant::ofEpochMilli));
+            strict ->
+                strict.isEmpty()
+                    ? CompletableFuture.completedStage(found)
+                    : accounts
+                        .isStrong(account, credential)
+                        .thenApply(
+                            isStrong ->
+                                isStrong
+                                    ? found
+                                    : found.flatMap(caller -> caller.without(strict))));
   }
 }

@@ -11,6 +11,7 @@ import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import java.time.Instant;
 import java.util.Comparator;
@@ -35,7 +36,7 @@ public final class AdministratorRoutes implements Routes {
       Operation.put(
               "/v1/domains/{domain}/administrators/{account}",
               "addAdministrator",
-              "Let an account administer a domain, at most until the caller's access ends")
+              "Let an account administer a domain, at most until the access of a caller who is no operator ends")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .returnsNothing();
 
@@ -92,29 +93,51 @@ public final class AdministratorRoutes implements Routes {
   }
 
   private CompletionStage<Optional<AdministratorInfo>> describe(Administrator administrator) {
-    return access
-        .get()
-        .findExisting(administrator.account())
-        .thenApply(
-            found -> found.map(account -> AdministratorInfo.of(account, administrator.grant())));
+    AccessControl control = access.get();
+    Grant grant = administrator.grant();
+    return control
+        .resolver
+        .hasGrantor(grant)
+        .thenCombine(
+            control.loginIssuers().trustedDomains(administrator.account()),
+            (hasGrantor, isTrusted) ->
+                !hasGrantor
+                    ? "ended"
+                    : isTrusted.test(grant.tenancy().domain()) ? "active" : "needs-password")
+        .thenCombine(
+            control.findExisting(administrator.account()),
+            (state, found) -> found.map(account -> AdministratorInfo.of(account, grant, state)));
   }
 
   private CompletionStage<Void> add(AdminRequest request) {
     AccessControl control = access.get();
+    AccountId account = request.account();
+    Authority grantor = request.caller().asGrantor();
+    // A role that has ended begins anew, so that the tokens issued under it stay ended.
     return control
-        .tenancies
-        .findOrBegin(request.domain())
+        .administeredBy(account)
+        .thenCompose(
+            domains ->
+                domains.contains(request.domain())
+                    ? CompletableFuture.completedStage(false)
+                    : control.administrators.revoke(account, Optional.of(request.domain())))
+        .thenCompose(cleared -> control.tenancies.findOrBegin(request.domain()))
         .thenCompose(
             tenancy ->
                 control.administrators.grant(
-                    request.account(), tenancy, request.caller().expires()));
+                    account, tenancy, request.caller().expires(), grantor));
   }
 
   private CompletionStage<Void> remove(AdminRequest request) {
     return access
         .get()
-        .administrators
-        .revoke(request.account(), Optional.of(request.domain()))
+        .inheritRoles(request.caller(), request.account(), request.domain()::equals)
+        .thenCompose(
+            kept ->
+                access
+                    .get()
+                    .administrators
+                    .revoke(request.account(), Optional.of(request.domain())))
         .thenAccept(
             hadGrant -> {
               if (!hadGrant) {
@@ -125,13 +148,20 @@ public final class AdministratorRoutes implements Routes {
             });
   }
 
-  /** An administrator as the API shows it. Times are in RFC 3339 format. */
-  public record AdministratorInfo(String address, String since, Optional<String> expires) {
-    static AdministratorInfo of(AccountId account, Grant grant) {
+  /**
+   * An administrator as the API shows it. Times are in RFC 3339 format.
+   *
+   * @param state active; ended with the access of whoever granted it; or needs-password, if another
+   *     tenant has handed out one of its logins
+   */
+  public record AdministratorInfo(
+      String address, String since, Optional<String> expires, String state) {
+    static AdministratorInfo of(AccountId account, Grant grant, String state) {
       return new AdministratorInfo(
           account.address(),
           Instant.ofEpochSecond(grant.sinceMillis() / 1000).toString(),
-          grant.expiresMillis().map(end -> Instant.ofEpochMilli(end).toString()));
+          grant.expiresMillis().map(end -> Instant.ofEpochMilli(end).toString()),
+          state);
     }
   }
 }

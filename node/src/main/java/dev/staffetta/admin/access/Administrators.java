@@ -7,6 +7,7 @@ import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.Authority;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
@@ -54,8 +56,14 @@ final class Administrators {
    * One account's right to administer one domain.
    *
    * @param expiresMillis inherited from the caller who granted it
+   * @param grantor with whose own access it ends; the file token's for any operator, and empty if
+   *     it was not stored
    */
-  record Grant(Tenancy tenancy, long sinceMillis, Optional<Long> expiresMillis) {}
+  record Grant(
+      Tenancy tenancy,
+      long sinceMillis,
+      Optional<Long> expiresMillis,
+      Optional<Authority> grantor) {}
 
   /** The stored JSON format. */
   record Stored(List<Grant> grants) {}
@@ -90,11 +98,14 @@ final class Administrators {
   }
 
   /**
-   * Makes an account an administrator. Repeating the call can extend a grant, but never shortens
-   * one.
+   * Makes an account an administrator. Repeating the call can extend a grant, or free it from its
+   * grantor, but never shortens one.
    */
-  CompletionStage<Void> grant(AccountId account, Tenancy tenancy, Optional<Instant> expires) {
-    Grant grant = new Grant(tenancy, clock.millis(), expires.map(Instant::toEpochMilli));
+  CompletionStage<Void> grant(
+      AccountId account, Tenancy tenancy, Optional<Instant> expires, Authority grantor) {
+    Grant grant =
+        new Grant(
+            tenancy, clock.millis(), expires.map(Instant::toEpochMilli), Optional.of(grantor));
     return requireBelowLimit(account, tenancy)
         .thenCompose(
             ok ->
@@ -104,6 +115,41 @@ final class Administrators {
                     .put(ADMINISTRATORS, indexKey(tenancy, account), "")
                     .commit())
         .thenCompose(indexed -> change(account, grants -> withGrant(grants, grant)))
+        .thenAccept(before -> {});
+  }
+
+  /**
+   * Lets those grants of an heir that come from an account depend on that account's own grantors.
+   */
+  CompletionStage<Void> inherit(AccountId heir, AccountId from, Predicate<String> isLost) {
+    return grantsOf(from)
+        .thenCompose(
+            lost ->
+                change(
+                    heir,
+                    grants ->
+                        grants.stream()
+                            .map(
+                                grant ->
+                                    lost.stream()
+                                        .filter(
+                                            earlier ->
+                                                earlier.tenancy().equals(grant.tenancy())
+                                                    && isLost.test(grant.tenancy().domain())
+                                                    && grant
+                                                        .grantor()
+                                                        .flatMap(Authority::account)
+                                                        .equals(Optional.of(from)))
+                                        .map(
+                                            earlier ->
+                                                new Grant(
+                                                    grant.tenancy(),
+                                                    grant.sinceMillis(),
+                                                    grant.expiresMillis(),
+                                                    earlier.grantor()))
+                                        .findAny()
+                                        .orElse(grant))
+                            .toList()))
         .thenAccept(before -> {});
   }
 
@@ -170,7 +216,12 @@ final class Administrators {
         Optional<Long> later =
             old.expiresMillis()
                 .flatMap(one -> added.expiresMillis().map(end -> Math.max(one, end)));
-        merged = new Grant(old.tenancy(), old.sinceMillis(), later);
+        merged =
+            new Grant(
+                old.tenancy(),
+                old.sinceMillis(),
+                later,
+                added.grantor().filter(Authority.FILE_TOKEN::equals).or(old::grantor));
       }
     }
     if (result.size() >= AccessControl.MAX_DOMAINS) {

@@ -114,17 +114,24 @@ public final class SessionRoutes implements Routes {
       AdminRequest request, AccountId account, String token) {
     return access
         .get()
-        .callerOf(account)
+        .authenticateSession(token, request.client())
         .thenCompose(
             caller -> {
               if (caller.isEmpty()) {
-                Refusal refusal =
-                    new Refusal(Refusal.Code.NOPERM, account + " administers no domain");
                 return access
                     .get()
                     .sessions
                     .logOut(token)
-                    .thenCompose(closed -> CompletableFuture.failedStage(refusal));
+                    .thenCompose(closed -> access.get().isAdministrator(account))
+                    .thenApply(
+                        hasRole -> {
+                          throw new Refusal(
+                              Refusal.Code.NOPERM,
+                              account
+                                  + (hasRole
+                                      ? " cannot use its role yet: set up two-factor authentication in webmail, or ask the operator for a new password"
+                                      : " administers no domain"));
+                        });
               }
               request.loggedInAs(caller.get());
               request.setResponseHeader(SET_COOKIE, ConsoleCookie.of(token));

@@ -53,6 +53,15 @@ final class Tenancies {
         granted, tenancy -> find(tenancy.domain()).thenApply(Optional.of(tenancy)::equals));
   }
 
+  /** Whether a password alone no longer opens anything in the domain. */
+  CompletionStage<Boolean> requiresFactor(Tenancy tenancy, Instant now) {
+    return settings
+        .cached(tenancy.domain())
+        .thenApply(
+            found ->
+                found.twoFactorDeadline().filter(deadline -> !deadline.isAfter(now)).isPresent());
+  }
+
   CompletionStage<Boolean> isHosted(String domain) {
     return settingsOf(domain).thenApply(Optional::isPresent);
   }

@@ -259,7 +259,7 @@ public final class AccountImporter {
   private CompletionStage<Outcome> setNameAndQuota(Entry.Account line) {
     ImportedAccount fields = line.fields();
     Outcome added = new Outcome.Added(fields);
-    if (fields.name().isEmpty() && fields.quota().isEmpty()) {
+    if (fields.name().isEmpty() && fields.quota().isEmpty() && request.caller().isOperator()) {
       return CompletableFuture.completedStage(added);
     }
     return directory
@@ -270,6 +270,7 @@ public final class AccountImporter {
                     .quota()
                     .map(limit -> directory.setQuota(account, OptionalLong.of(limit)))
                     .orElseGet(Stages::done)
+                    .thenCompose(done -> request.issuesLoginOf(account))
                     .thenCompose(done -> names.get().set(account, fields.name())))
         .handle(
             (done, failure) ->

@@ -1,27 +1,25 @@
 package dev.staffetta.admin.account;
 
 import com.google.common.collect.Maps;
-import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.async.Stages;
 import dev.staffetta.imap.acl.OtherUsersNamespace;
 import dev.staffetta.jmap.submission.IdentityRecipients;
 import dev.staffetta.jmap.submission.ScheduledSubmissions;
-import dev.staffetta.migrate.job.MigrationAdmin;
 import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.SieveScript;
-import dev.staffetta.ports.Directory;
-import dev.staffetta.ports.RecoveryAddresses;
-import dev.staffetta.ports.Sharing;
+import dev.staffetta.model.SieveScripts;
+import dev.staffetta.model.VacationSettings;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
-import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sieve.OutboundActions;
 import dev.staffetta.sievefilter.AccountFilterSettings;
+import dev.staffetta.system.MailSystem;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -31,16 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Ends or lists whatever an intruder could have left to get or send an account's mail. It runs the
- * {@link AccountDataType.Secure} policy of every type of account data, and lists the forwards and
- * the migration, which the domain keeps, and what the account can have left in other accounts.
+ * Ends whatever a former holder could have left to get or send an account's mail, and reports it.
+ * It runs the {@link AccountDataType.Secure} policy of every type of account data. Call it after
+ * the account's logins have ended, so that nothing new can be left.
  */
-public record AccountInspector(
-    Directory directory,
-    Sharing sharing,
-    AccountDataStore accountData,
-    RecoveryAddresses recoveryAddresses,
-    AccessControl access) {
+public record AccountInspector(MailSystem mail) {
 
   private static final OutboundActions SIEVE = new OutboundActions(OtherUsersNamespace.PREFIX);
 
@@ -49,20 +42,34 @@ public record AccountInspector(
    */
   public record AccountFinding(String kind, String detail) {}
 
-  public CompletionStage<List<AccountFinding>> inspect(
-      AccountId account, MigrationAdmin migrations) {
+  /** Safe to repeat. */
+  public CompletionStage<List<AccountFinding>> revokeAll(AccountId account) {
+    return Stages.flatMap(List.of(stopCopies(account), revokeAccess(account)), found -> found);
+  }
+
+  /** Turns off what passes the account's mail on. */
+  public CompletionStage<List<AccountFinding>> stopCopies(AccountId account) {
+    return Stages.flatMap(
+        List.of(endForward(account), stopFilters(account), clearIdentities(account)),
+        found -> found);
+  }
+
+  /**
+   * As {@link #revokeAll}, but leaves what passes mail on to an offboarding, which has steps for
+   * that.
+   */
+  public CompletionStage<List<AccountFinding>> revokeAccess(AccountId account) {
     return Stages.flatMap(
         List.of(
-            forwards(account),
-            migrations.describe(account).thenApply(found -> findings("migration", found.stream())),
             Stages.flatMap(AccountDataTypes.all(), type -> runPolicy(type, account)),
+            endShares(account),
             inOtherAccounts(account)),
         found -> found);
   }
 
   /** An outage of another account's partition must not withhold the new password. */
   private CompletionStage<List<AccountFinding>> inOtherAccounts(AccountId account) {
-    return sharing
+    return mail.sharing()
         .grantsTo(account)
         .thenCompose(all -> Stages.flatMap(all, this::inOtherAccount))
         .exceptionally(
@@ -89,7 +96,7 @@ public record AccountInspector(
     if (held.team().isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
-    return ScheduledSubmissions.cancelInTeam(accountData, held.owner(), held.user())
+    return ScheduledSubmissions.cancelInTeam(mail.accountData(), held.owner(), held.user())
         .thenApply(AccountInspector::scheduled);
   }
 
@@ -100,7 +107,7 @@ public record AccountInspector(
     if (administered.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
-    return sharing
+    return mail.sharing()
         .grantsBy(held.owner())
         .thenApply(
             all ->
@@ -118,27 +125,29 @@ public record AccountInspector(
     return switch (type.secure()) {
       case END -> end(type, account);
       case LIST -> list(type, account);
-      case HARMLESS -> CompletableFuture.completedStage(List.of());
+      case STOP, HARMLESS -> CompletableFuture.completedStage(List.of());
     };
   }
 
   private CompletionStage<List<AccountFinding>> end(AccountDataType type, AccountId account) {
     if (type.equals(AccountDataTypes.SUBMISSIONS)) {
-      return ScheduledSubmissions.cancelAll(accountData, account)
+      return ScheduledSubmissions.cancelAll(mail.accountData(), account)
           .thenApply(AccountInspector::scheduled);
     }
     if (type.equals(AccountDataTypes.RECOVERY_ADDRESS)) {
       return endRecoveryAddress(account);
     }
     List<AccountFinding> ended = findings(type.name(), Stream.of("removed " + type.description()));
-    return accountData.change(
-        account,
-        AccountDataCodec.bytes(type),
-        stored -> stored.isEmpty() ? Change.none(List.of()) : Change.to(Optional.empty(), ended));
+    return mail.accountData()
+        .change(
+            account,
+            AccountDataCodec.bytes(type),
+            stored ->
+                stored.isEmpty() ? Change.none(List.of()) : Change.to(Optional.empty(), ended));
   }
 
   private CompletionStage<List<AccountFinding>> endRecoveryAddress(AccountId account) {
-    return recoveryAddresses
+    return mail.recoveryAddresses()
         .remove(account)
         .thenApply(
             removed -> removed.stream().map(address -> "removed the recovery address " + address))
@@ -146,29 +155,9 @@ public record AccountInspector(
   }
 
   private CompletionStage<List<AccountFinding>> list(AccountDataType type, AccountId account) {
-    if (type.equals(AccountDataTypes.FILTERS)) {
-      return accountData
-          .read(account, AccountFilterSettings.CODEC)
-          .thenApply(AccountInspector::filters);
-    }
-    if (type.equals(AccountDataTypes.IDENTITIES)) {
-      return new IdentityRecipients(accountData)
-          .list(account)
-          .thenApply(all -> findings("identity", all.stream().map(AccountInspector::describe)));
-    }
-    if (type.equals(AccountDataTypes.SHARING)) {
-      return sharing
-          .grantsBy(account)
-          .thenApply(all -> all.stream().map(grant -> "shared with " + grant.user().address()))
-          .thenApply(details -> findings("sharing", details));
-    }
     if (type.equals(AccountDataTypes.ADMINISTRATOR)) {
-      return access
-          .administeredBy(account)
-          .thenApply(
-              all ->
-                  all.stream().map(domain -> "of " + domain + "; check the audit log for changes"))
-          .thenApply(details -> findings("administrator", details));
+      // Stored roles may have ended, so the caller lists them.
+      return CompletableFuture.completedStage(List.of());
     }
     return isStored(type, account)
         .thenApply(
@@ -178,42 +167,102 @@ public record AccountInspector(
 
   private CompletionStage<Boolean> isStored(AccountDataType type, AccountId account) {
     return type.hasRows()
-        ? accountData
+        ? mail.accountData()
             .rows(account, AccountDataCodec.bytes(type), "")
             .thenApply(rows -> !rows.isEmpty())
-        : accountData.read(account, AccountDataCodec.bytes(type)).thenApply(Optional::isPresent);
+        : mail.accountData()
+            .read(account, AccountDataCodec.bytes(type))
+            .thenApply(Optional::isPresent);
   }
 
-  private CompletionStage<List<AccountFinding>> forwards(AccountId account) {
-    return directory
+  private CompletionStage<List<AccountFinding>> endForward(AccountId account) {
+    return mail.directory()
         .listing()
         .forwardOf(account)
-        .thenApply(
+        .thenCompose(
             found ->
-                found.stream()
-                    .flatMap(forward -> forward.targets().stream())
-                    .map(target -> "to " + target))
-        .thenApply(details -> findings("forward", details));
+                Stages.flatMap(
+                    found.stream().toList(),
+                    forward ->
+                        mail.directory()
+                            .removeForward(account)
+                            .thenApply(
+                                removed ->
+                                    findings(
+                                        "forward",
+                                        forward.targets().stream()
+                                            .map(target -> "stopped forwarding to " + target)))));
   }
 
-  private static List<AccountFinding> filters(AccountFilterSettings settings) {
-    Stream<AccountFinding> scripts =
-        settings.scripts().all().stream()
-            .flatMap(AccountInspector::actions)
-            .map(action -> new AccountFinding("sieve", action));
-    Stream<AccountFinding> vacation =
-        Stream.of(new AccountFinding("vacation", "the auto-reply is on"))
-            .filter(any -> settings.absence().isEnabled());
-    return Stream.concat(scripts, vacation).toList();
+  /** Scripts are kept, so that the user can review one and activate it again. */
+  private CompletionStage<List<AccountFinding>> stopFilters(AccountId account) {
+    return mail.accountData()
+        .read(account, AccountFilterSettings.CODEC)
+        .thenCompose(
+            settings -> {
+              SieveScripts scripts = settings.scripts();
+              List<AccountFinding> found =
+                  new ArrayList<>(
+                      findings("sieve", scripts.all().stream().flatMap(AccountInspector::actions)));
+              CompletionStage<?> stopped = Stages.done();
+              if (SIEVE.mayRunIn(scripts)) {
+                found.add(
+                    new AccountFinding(
+                        "sieve",
+                        "deactivated the script '%s'"
+                            .formatted(scripts.active().orElseThrow().name())));
+                stopped = mail.scripts().change(account, SieveScripts::deactivate);
+              }
+              if (settings.absence().isEnabled()) {
+                found.add(new AccountFinding("vacation", "turned off the auto-reply"));
+                stopped =
+                    stopped.thenCompose(
+                        done ->
+                            mail.vacationSettings()
+                                .change(
+                                    account,
+                                    old ->
+                                        new VacationSettings(
+                                            false,
+                                            old.from(),
+                                            old.until(),
+                                            old.subject(),
+                                            old.text(),
+                                            old.html())));
+              }
+              return stopped.thenApply(done -> found);
+            });
+  }
+
+  private CompletionStage<List<AccountFinding>> clearIdentities(AccountId account) {
+    return new IdentityRecipients(mail.accountData())
+        .clear(account)
+        .thenApply(all -> findings("identity", all.stream().map(AccountInspector::describe)));
+  }
+
+  /** Only administrators make team grants, so those stay. */
+  private CompletionStage<List<AccountFinding>> endShares(AccountId account) {
+    return mail.sharing()
+        .grantsBy(account)
+        .thenCompose(
+            all ->
+                Stages.mapInBatches(
+                    all,
+                    grant ->
+                        grant.team().isPresent()
+                            ? CompletableFuture.completedStage(
+                                "shared with " + grant.user().address())
+                            : mail.sharing()
+                                .unshare(account, grant.user())
+                                .thenApply(
+                                    ended -> "no longer shared with " + grant.user().address())))
+        .thenApply(details -> findings("sharing", details.stream()));
   }
 
   /** Inactive scripts are listed too, since the active one can include them (RFC 6609). */
   private static Stream<String> actions(SieveScript script) {
     return SIEVE.of(script.text()).stream()
-        .map(
-            action ->
-                "%s script '%s': %s"
-                    .formatted(script.isActive() ? "active" : "inactive", script.name(), action));
+        .map(action -> "script '%s': %s".formatted(script.name(), action));
   }
 
   private static List<AccountFinding> scheduled(List<ScheduledSubmissions.Cancelled> messages) {
@@ -221,7 +270,8 @@ public record AccountInspector(
   }
 
   private static String describe(IdentityRecipients.Recipient recipient) {
-    return "%s has %s %s".formatted(recipient.identity(), recipient.field(), recipient.address());
+    return "removed %s %s from %s"
+        .formatted(recipient.field(), recipient.address(), recipient.identity());
   }
 
   private static String describe(ScheduledSubmissions.Cancelled message) {
@@ -229,7 +279,7 @@ public record AccountInspector(
         .formatted(String.join(", ", message.recipients()), message.sendAt());
   }
 
-  private static List<AccountFinding> findings(String kind, Stream<String> details) {
+  static List<AccountFinding> findings(String kind, Stream<String> details) {
     return details.map(detail -> new AccountFinding(kind, detail)).toList();
   }
 }

@@ -92,7 +92,12 @@ public final class AccountLoginRoutes implements Routes {
   public List<Endpoint> endpoints() {
     return List.of(
         Endpoint.of(LIST_APP_PASSWORDS, request -> list(request.account())),
-        Endpoint.of(ADD_APP_PASSWORD, (request, body) -> add(request.account(), body)),
+        Endpoint.of(
+            ADD_APP_PASSWORD,
+            (request, body) ->
+                request
+                    .issuesLoginOf(request.account())
+                    .thenCompose(recorded -> add(request.account(), body))),
         Endpoint.action(REMOVE_APP_PASSWORDS, request -> appPasswords.removeAll(request.account())),
         Endpoint.action(
             REMOVE_APP_PASSWORD,

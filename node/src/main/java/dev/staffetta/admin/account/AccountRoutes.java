@@ -163,9 +163,16 @@ public final class AccountRoutes implements Routes {
           .returnsNothing();
 
   public static final Operation<PasswordBody, Void> SET_PASSWORD =
-      Operation.put("/v1/accounts/{account}/password", "setPassword", "Set an account's password")
+      Operation.put(
+              "/v1/accounts/{account}/password",
+              "setPassword",
+              "Set an account's password, and end its other logins")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-          .query(NewPasswordCheck.REFUSE_COMMON)
+          .query(
+              NewPasswordCheck.REFUSE_COMMON,
+              Parameter.flag(
+                  "same-user",
+                  "Keep app passwords, passkeys, admin tokens and the recovery address as they are"))
           .body(PasswordBody.class)
           .returnsNothing();
 
@@ -238,9 +245,9 @@ public final class AccountRoutes implements Routes {
             request ->
                 new OperatorRestrictions(services)
                     .requireMayRemove(request, directory)
-                    .thenCompose(allowed -> remove(request.account()))),
-        Endpoint.action(
-            SET_PASSWORD, request -> directory.setPassword(request.account(), password(request))),
+                    .thenCompose(allowed -> request.inheritRoles())
+                    .thenCompose(kept -> remove(request.account()))),
+        Endpoint.action(SET_PASSWORD, this::setPassword),
         Endpoint.of(
             GET_QUOTA, request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
         Endpoint.action(
@@ -264,6 +271,13 @@ public final class AccountRoutes implements Routes {
             added ->
                 directory.findAccount(request.address()).exceptionally(failure -> Optional.empty()))
         .thenAccept(found -> found.ifPresent(request::auditAccount))
+        .thenCompose(
+            audited ->
+                request.caller().isOperator()
+                    ? Stages.done()
+                    : directory
+                        .requireAccount(request.address())
+                        .thenCompose(request::issuesLoginOf))
         .thenCompose(
             added -> name.isEmpty() ? Stages.done() : nameNewAccount(request.address(), name));
   }
@@ -348,8 +362,16 @@ public final class AccountRoutes implements Routes {
         .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
   }
 
-  private static String password(AdminRequest request) {
-    return request.body(PasswordBody.class).required(request, request.account().address());
+  private CompletionStage<Void> setPassword(AdminRequest request) {
+    AccountId account = request.account();
+    String password = request.body(PasswordBody.class).required(request, account.address());
+    if (!request.flag("same-user")) {
+      return request.handingOver(() -> directory.handOver(account, password, OptionalLong.empty()));
+    }
+    request.audit("sameUser", true);
+    return request
+        .issuesLoginOf(account)
+        .thenCompose(recorded -> directory.setPassword(account, password));
   }
 
   /**

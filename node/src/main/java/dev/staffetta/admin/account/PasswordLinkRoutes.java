@@ -88,8 +88,11 @@ public record PasswordLinkRoutes(AdminServices services) implements Routes {
     Instant expires = caller.expires().filter(wanted::isAfter).orElse(wanted);
     // Browsers do not send a fragment, so the token appears in no proxy's log.
     String page = origin(request) + "/password#";
-    return links()
-        .create(request.account(), caller.authority().orElseThrow(), expires)
+    return request
+        .issuesLoginOf(request.account())
+        .thenCompose(
+            recorded ->
+                links().create(request.account(), caller.authority().orElseThrow(), expires))
         .thenApply(token -> new NewPasswordLink(page + token, expires.toString()));
   }
 

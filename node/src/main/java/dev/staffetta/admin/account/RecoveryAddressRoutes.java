@@ -77,11 +77,15 @@ public record RecoveryAddressRoutes(AdminServices services) implements Routes {
   }
 
   private CompletionStage<Void> propose(AdminRequest request, RecoveryAddressBody body) {
-    return addresses()
-        .propose(
-            request.account(),
-            body.address().orElseThrow(() -> new IllegalArgumentException("'address' is missing")),
-            request.caller().authority().orElseThrow());
+    String address =
+        body.address().orElseThrow(() -> new IllegalArgumentException("'address' is missing"));
+    return request
+        .issuesLoginOf(request.account())
+        .thenCompose(
+            recorded ->
+                addresses()
+                    .propose(
+                        request.account(), address, request.caller().authority().orElseThrow()));
   }
 
   private RecoveryAddresses addresses() {

@@ -12,6 +12,7 @@ import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.async.Stages;
 import dev.staffetta.jmap.submission.IdentityRecipients;
 import dev.staffetta.migrate.job.MigrationAdmin;
 import dev.staffetta.model.AccountId;
@@ -38,7 +39,7 @@ public final class SecureAccountRoutes implements Routes {
       Operation.post(
               "/v1/accounts/{account}/secure",
               "secureAccount",
-              "Set or generate a new password, and end all sessions, app passwords, passkeys and tokens of an account")
+              "Set or generate a new password, and end all other access to an account and its mail")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
           .query(NewPasswordCheck.REFUSE_COMMON)
           .body(AccountRoutes.PasswordBody.class)
@@ -98,8 +99,11 @@ public final class SecureAccountRoutes implements Routes {
     Optional<String> generated = Optional.of(password).filter(any -> given.isEmpty());
     // Fails on a starting node, before anything has changed.
     MigrationAdmin migrations = service(MigrationAdmin.class);
-    return service(CredentialReset.class)
-        .reset(account, password)
+    return request
+        .inheritRoles()
+        .thenCompose(
+            kept ->
+                request.handingOver(() -> service(CredentialReset.class).reset(account, password)))
         .thenCompose(
             reset ->
                 new IssuedTokens(service(AccessControl.class))
@@ -109,8 +113,7 @@ public final class SecureAccountRoutes implements Routes {
                           request.audit("removedAppPasswords", reset.appPasswords());
                           request.audit("removedPasskeys", reset.passkeys());
                           request.audit("revokedTokens", revoked.size());
-                          return service(AccountInspector.class)
-                              .inspect(account, migrations)
+                          return findings(account, migrations)
                               .thenCombine(
                                   providerUse(account),
                                   (found, provider) ->
@@ -118,8 +121,37 @@ public final class SecureAccountRoutes implements Routes {
                         }));
   }
 
+  private CompletionStage<List<AccountFinding>> findings(
+      AccountId account, MigrationAdmin migrations) {
+    return Stages.flatMap(
+        List.of(
+            service(AccountInspector.class).revokeAll(account),
+            migrations
+                .describe(account)
+                .thenApply(found -> AccountInspector.findings("migration", found.stream())),
+            service(AccessControl.class)
+                .administeredBy(account)
+                .thenApply(
+                    all ->
+                        AccountInspector.findings(
+                            "administrator",
+                            all.stream()
+                                .map(
+                                    domain ->
+                                        "of " + domain + "; check the audit log for changes"))),
+            service(AccessControl.class)
+                .suspectRoles(account)
+                .thenApply(
+                    all ->
+                        AccountInspector.findings(
+                            "administrator",
+                            all.stream()
+                                .map(role -> role + ", perhaps by a grant of this account")))),
+        found -> found);
+  }
+
   private CompletionStage<Void> clearIdentityRecipients(AdminRequest request) {
-    return new IdentityRecipients(service(AccountInspector.class).accountData())
+    return new IdentityRecipients(service(AccountInspector.class).mail().accountData())
         .clear(request.account())
         .thenAccept(removed -> request.audit("removedAddresses", removed.size()));
   }
@@ -129,6 +161,7 @@ public final class SecureAccountRoutes implements Routes {
         .current(account.domain())
         .thenCombine(
             service(AccountInspector.class)
+                .mail()
                 .accountData()
                 .read(account, AccountDataCodec.bytes(AccountDataTypes.OIDC_LINK)),
             (domain, link) ->
@@ -143,9 +176,10 @@ public final class SecureAccountRoutes implements Routes {
       List<AccountFinding> found,
       ProviderUse provider) {
     List<AccountFinding> findings = new ArrayList<>(found);
-    if (reset.hasTwoFactorAuth()) {
+    if (reset.hadTotp()) {
       findings.add(
-          new AccountFinding("two-factor", "is on; turn it off unless the user set it up"));
+          new AccountFinding(
+              "two-factor", "removed the authenticator app; the user must set it up again"));
     }
     List<String> advice = new ArrayList<>();
     if (!reset.isFinal()) {

@@ -138,16 +138,38 @@ record AccountPlanner(
       steps.accept(
           Step.of(Phase.PASSWORDS, change, () -> passwords.setHash(account, hashed.hash()))
               .onlyIf(
-                  () -> passwords.hasHash(account, hashed.hash()).thenApply(isSame -> !isSame)));
+                  () ->
+                      isNew(
+                          passwords.hasHash(account, hashed.hash()),
+                          account,
+                          hashed.hash(),
+                          true)));
     } else if (password.value() instanceof ImportedPassword.Plain plain) {
       steps.accept(
           Step.of(
                   Phase.PASSWORDS,
                   change,
-                  () -> ports.directory().setPassword(account, plain.text()))
+                  () -> ports.directory().handOver(account, plain.text(), OptionalLong.empty()))
               .onlyIf(
-                  () -> passwords.hasPassword(account, plain.text()).thenApply(isSame -> !isSame)));
+                  () ->
+                      isNew(
+                          passwords.hasPassword(account, plain.text()),
+                          account,
+                          plain.text(),
+                          false)));
     }
+  }
+
+  /** A file that nobody has updated must not let a leaver or an intruder back in. */
+  private CompletionStage<Boolean> isNew(
+      CompletionStage<Boolean> isCurrent, AccountId account, String secret, boolean isHash) {
+    return isCurrent
+        .thenCompose(
+            isSame ->
+                isSame
+                    ? CompletableFuture.completedStage(true)
+                    : ports.passwords().wasEnded(account, secret, isHash))
+        .thenApply(isKnown -> !isKnown);
   }
 
   private void planName(MailAddress address, Optional<AccountId> existing, At<String> name) {
@@ -237,7 +259,15 @@ record AccountPlanner(
                                   () ->
                                       suspensions
                                           .of(found)
-                                          .thenApply(before -> differs(before, wanted.value()))))
+                                          .thenCombine(
+                                              ports.isOffboarded().apply(found),
+                                              (before, isOffboarded) ->
+                                                  differs(before, wanted.value())
+                                                      && !(isOffboarded
+                                                          && wanted.value().isEmpty()
+                                                          && before
+                                                              .filter(Suspension::forwardsMail)
+                                                              .isPresent()))))
                       .orElse(step));
             });
   }

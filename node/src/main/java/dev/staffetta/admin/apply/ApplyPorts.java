@@ -16,6 +16,7 @@ import java.util.function.Function;
  * The ports through which a declaration is compared and applied.
  *
  * @param removeAccount removes an account and ends its role as a domain administrator
+ * @param isOffboarded whether the account has ever been offboarded
  */
 public record ApplyPorts(
     Directory directory,
@@ -26,4 +27,5 @@ public record ApplyPorts(
     DeliveryService deliveries,
     Sharing sharing,
     DisplayNames names,
-    Function<AccountId, CompletionStage<Void>> removeAccount) {}
+    Function<AccountId, CompletionStage<Void>> removeAccount,
+    Function<AccountId, CompletionStage<Boolean>> isOffboarded) {}

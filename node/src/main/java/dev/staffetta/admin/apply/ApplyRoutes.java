@@ -9,6 +9,7 @@ import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Routes;
+import dev.staffetta.admin.offboarding.Offboardings;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
@@ -96,7 +97,8 @@ public final class ApplyRoutes implements Routes {
             services.supplier(DeliveryService.class).get(),
             services.supplier(Sharing.class).get(),
             services.supplier(DisplayNames.class).get(),
-            new AccountRoutes(services)::remove);
+            new AccountRoutes(services)::remove,
+            account -> services.supplier(Offboardings.class).get().hasBegun(account));
     Materializer materializer = request.materializer();
     Executor blocking =
         materializer.system().dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());

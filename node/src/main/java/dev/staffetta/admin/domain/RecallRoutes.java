@@ -2,12 +2,14 @@ package dev.staffetta.admin.domain;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.model.Authority;
 import dev.staffetta.recall.Recall;
 import dev.staffetta.recall.Recalls;
 import java.time.Duration;
@@ -172,7 +174,11 @@ public record RecallRoutes(Supplier<Recalls> recalls) implements Routes {
         Endpoint.of(
             CONFIRM_RECALL,
             request ->
-                audited(request, recalls.get().confirm(request.domain(), request.path("id")))),
+                audited(
+                    request,
+                    recalls
+                        .get()
+                        .confirm(request.domain(), request.path("id"), tenantOf(request)))),
         Endpoint.of(
             UNDO_RECALL,
             request -> audited(request, recalls.get().undo(request.domain(), request.path("id")))));
@@ -196,7 +202,14 @@ public record RecallRoutes(Supplier<Recalls> recalls) implements Routes {
                 body.sender().orElse(""),
                 body.subject().orElse(""),
                 Math.max(since.toEpochMilli(), earliest.toEpochMilli()),
-                Math.min(until.toEpochMilli(), latest.toEpochMilli())));
+                Math.min(until.toEpochMilli(), latest.toEpochMilli())),
+            tenantOf(request));
+  }
+
+  private static Optional<Authority> tenantOf(AdminRequest request) {
+    return Optional.of(request.caller())
+        .filter(caller -> !caller.isOperator())
+        .map(Caller::asGrantor);
   }
 
   /** The audit log outlives the recall, so each record says what was recalled. */

@@ -96,7 +96,10 @@ public final class WebhookRoutes implements Routes {
             request -> webhooks.get().rotate(owner(request), request.path("webhook"))),
         Endpoint.action(
             ENABLE_WEBHOOK,
-            request -> webhooks.get().enable(owner(request), request.path("webhook"))),
+            request ->
+                webhooks
+                    .get()
+                    .enable(owner(request), request.path("webhook"), request.caller().asGrantor())),
         Endpoint.action(
             REMOVE_WEBHOOK,
             request -> webhooks.get().remove(owner(request), request.path("webhook"))));
@@ -122,7 +125,7 @@ public final class WebhookRoutes implements Routes {
     String url = body.url().orElseThrow(() -> new IllegalArgumentException("'url' is missing"));
     return webhooks
         .get()
-        .add(owner(request), url, body.events().orElse(List.of()))
+        .add(owner(request), url, body.events().orElse(List.of()), request.caller().asGrantor())
         .thenApply(
             added -> {
               request.audit("webhook", added.id());

@@ -1,6 +1,7 @@
 package dev.staffetta.admin.endpoint;
 
 import dev.staffetta.admin.access.AccessControl;
+import dev.staffetta.async.Stages;
 import dev.staffetta.listen.BodyReader;
 import dev.staffetta.listen.HttpGate;
 import dev.staffetta.memory.RequestMemory;
@@ -18,6 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -217,6 +220,39 @@ public final class AdminRequest {
     return caller.isOperator()
         ? CompletableFuture.completedStage(null)
         : services.supplier(AccessControl.class).get().requireAuthorityOver(caller, other);
+  }
+
+  /** Whether {@link #requireAuthorityOver} would pass. */
+  public CompletionStage<Boolean> mayManage(AccountId other) {
+    return caller.isOperator()
+        ? CompletableFuture.completedStage(true)
+        : services.supplier(AccessControl.class).get().mayManage(caller, other);
+  }
+
+  /** Records that the caller gets to know a login of an account; see {@link LoginIssuers}. */
+  public CompletionStage<Void> issuesLoginOf(AccountId other) {
+    return withAccess(access -> access.loginIssuers().add(caller, other));
+  }
+
+  /** Runs a handover of {@link #account}, after which only the caller knows a login of it. */
+  public <T> CompletionStage<T> handingOver(Supplier<CompletionStage<T>> handover) {
+    return issuesLoginOf(account())
+        .thenCompose(recorded -> handover.get())
+        .thenCompose(
+            result ->
+                withAccess(access -> access.loginIssuers().replace(caller, account()))
+                    .thenApply(recorded -> result));
+  }
+
+  /**
+   * See {@link AccessControl#inheritRoles}; for a request that ends all access of {@link #account}.
+   */
+  public CompletionStage<Void> inheritRoles() {
+    return withAccess(access -> access.inheritRoles(caller, account(), any -> true));
+  }
+
+  private CompletionStage<Void> withAccess(Function<AccessControl, CompletionStage<Void>> step) {
+    return services.find(AccessControl.class).map(step).orElseGet(Stages::done);
   }
 
   /** See {@link AccessControl#originalIssuerOf}. */

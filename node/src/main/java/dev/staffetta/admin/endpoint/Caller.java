@@ -88,6 +88,21 @@ public record Caller(
         kind, id, name, isOperator, tenancies, isReadOnly, expires, Optional.of(login));
   }
 
+  /**
+   * What a role or a webhook of this caller ends with. Operators may replace their tokens without
+   * ending anything.
+   */
+  public Authority asGrantor() {
+    return isOperator ? Authority.FILE_TOKEN : authority.orElseThrow().outlivingCredential();
+  }
+
+  /** This tenant with fewer domains; empty if none is left. */
+  public Optional<Caller> without(List<Tenancy> lost) {
+    return Optional.of(tenancies.stream().filter(tenancy -> !lost.contains(tenancy)).toList())
+        .filter(rest -> !rest.isEmpty())
+        .map(rest -> new Caller(kind, id, name, isOperator, rest, isReadOnly, expires, authority));
+  }
+
   /** Programs with a token could always set short passwords, and must keep working. */
   public int minPasswordLength() {
     return kind == Kind.ACCOUNT ? PasswordRule.MIN_LENGTH : 1;

@@ -151,7 +151,7 @@ public final class QueueRoutes implements Routes {
     List<QueuedMessage> all = page.messages();
     boolean endsAtMessage = !all.isEmpty() && page.next().isPresent() && page.silent() == 0;
     return scope
-        .visible(request.caller(), all.stream().filter(isWanted).toList())
+        .visible(request, all.stream().filter(isWanted).toList())
         .thenCompose(
             own ->
                 isLastRead && own.isEmpty() && endsAtMessage
@@ -179,7 +179,7 @@ public final class QueueRoutes implements Routes {
 
   private CompletionStage<QueueAdmin.Page> visible(AdminRequest request, QueueAdmin.Page page) {
     return scope
-        .visible(request.caller(), page.messages())
+        .visible(request, page.messages())
         .thenApply(
             visibleMessages -> new QueueAdmin.Page(visibleMessages, page.next(), page.silent()));
   }
@@ -191,7 +191,7 @@ public final class QueueRoutes implements Routes {
     ContentId id = id(request.path("name"));
     return queues
         .show(id)
-        .thenCompose(message -> scope.visible(request.caller(), List.of(message)))
+        .thenCompose(message -> scope.visible(request, List.of(message)))
         .thenApply(
             visibleMessages ->
                 visibleMessages.stream()

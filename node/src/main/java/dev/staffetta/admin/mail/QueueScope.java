@@ -1,5 +1,6 @@
 package dev.staffetta.admin.mail;
 
+import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
@@ -8,13 +9,15 @@ import dev.staffetta.ports.Directory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Selects the outbound messages that a caller may see: those that an account of their domains
- * submitted. The envelope sender does not count, since inbound mail can forge it. A copy that
- * another tenant forwards is left out, since it would show where they forward to.
+ * submitted, unless it administers another. The envelope sender does not count, since inbound mail
+ * can forge it. A copy that another tenant forwards is left out, since it would show where they
+ * forward to.
  */
 public final class QueueScope {
   private final Directory directory;
@@ -24,11 +27,13 @@ public final class QueueScope {
   }
 
   /** Filters a page down to the messages that the caller may see. */
-  public CompletionStage<List<QueuedMessage>> visible(Caller caller, List<QueuedMessage> page) {
+  public CompletionStage<List<QueuedMessage>> visible(
+      AdminRequest request, List<QueuedMessage> page) {
+    Caller caller = request.caller();
     if (caller.isOperator()) {
       return CompletableFuture.completedStage(page);
     }
-    Map<AccountId, CompletionStage<AccountId>> submitters = new HashMap<>();
+    Map<AccountId, CompletionStage<Optional<AccountId>>> submitters = new HashMap<>();
     return Stages.filter(
         page,
         message ->
@@ -36,9 +41,27 @@ public final class QueueScope {
                 .options()
                 .submitter()
                 .filter(any -> !isForwardedByOthers(caller, message))
-                .map(key -> submitters.computeIfAbsent(key, directory::withCurrentAddress))
-                .map(found -> found.thenApply(id -> caller.maySee(id.domain(), message.accepted())))
+                .map(key -> submitters.computeIfAbsent(key, any -> managed(request, key)))
+                .map(
+                    found ->
+                        found.thenApply(
+                            id ->
+                                id.filter(own -> caller.maySee(own.domain(), message.accepted()))
+                                    .isPresent()))
                 .orElseGet(() -> CompletableFuture.completedStage(false)));
+  }
+
+  /** The account at its current address, if the caller may manage it. */
+  private CompletionStage<Optional<AccountId>> managed(AdminRequest request, AccountId key) {
+    return directory
+        .withCurrentAddress(key)
+        .thenCompose(
+            account ->
+                request.caller().administers(account.domain())
+                    ? request
+                        .mayManage(account)
+                        .thenApply(isAllowed -> Optional.of(account).filter(any -> isAllowed))
+                    : CompletableFuture.completedStage(Optional.empty()));
   }
 
   static boolean isForwardedByOthers(Caller caller, QueuedMessage message) {

@@ -1,5 +1,6 @@
 package dev.staffetta.admin.mail;
 
+import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
@@ -10,7 +11,9 @@ import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.MailTrace;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
@@ -20,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The admin API route that searches the deliveries and refusals of all nodes. */
 public final class TraceRoutes implements Routes {
@@ -44,6 +49,7 @@ public final class TraceRoutes implements Routes {
           .returns(TraceEvents.class);
 
   private final Supplier<MailTrace> trace;
+  private final Supplier<Directory> directory;
 
   /** What happened to a message for one recipient; see {@link DeliveryEvent}. */
   public record TraceEvent(
@@ -89,11 +95,8 @@ public final class TraceRoutes implements Routes {
       List<TraceEvent> events, Optional<String> next, List<String> silentNodes) {}
 
   public TraceRoutes(AdminServices services) {
-    this(services.supplier(MailTrace.class));
-  }
-
-  private TraceRoutes(Supplier<MailTrace> trace) {
-    this.trace = trace;
+    this.trace = services.supplier(MailTrace.class);
+    this.directory = services.supplier(Directory.class);
   }
 
   @Override
@@ -119,16 +122,55 @@ public final class TraceRoutes implements Routes {
     return trace
         .get()
         .search(query)
-        .thenApply(
+        .thenCompose(
             result ->
-                new TraceEvents(
-                    result.entries().stream()
-                        .flatMap(entry -> visible(caller, entry).stream())
-                        .toList(),
-                    Optional.of(result.nextUntilMicros())
-                        .filter(next -> next != 0)
-                        .map(next -> time(next).toString()),
-                    result.silentNodes()));
+                withoutProtected(
+                        request,
+                        result.entries().stream()
+                            .flatMap(entry -> visible(caller, entry).stream())
+                            .toList())
+                    .thenApply(
+                        events ->
+                            new TraceEvents(
+                                events,
+                                Optional.of(result.nextUntilMicros())
+                                    .filter(next -> next != 0)
+                                    .map(next -> time(next).toString()),
+                                result.silentNodes())));
+  }
+
+  /** Leaves out the events that concern only accounts whose mail the caller may not read. */
+  private CompletionStage<List<TraceEvent>> withoutProtected(
+      AdminRequest request, List<TraceEvent> events) {
+    Function<TraceEvent, List<String>> owners =
+        event ->
+            Stream.of(event.user(), event.account().isEmpty() ? event.to() : event.account())
+                .filter(
+                    address -> request.caller().domains().contains(DeliveryEvent.domainOf(address)))
+                .toList();
+    return Stages.mapInBatches(
+            events.stream().map(owners).flatMap(List::stream).distinct().toList(),
+            address ->
+                isProtected(request, address).thenApply(isProtected -> isProtected ? address : ""))
+        .thenApply(
+            found ->
+                events.stream()
+                    .filter(
+                        event ->
+                            owners.apply(event).isEmpty()
+                                || !found.containsAll(owners.apply(event)))
+                    .toList());
+  }
+
+  private CompletionStage<Boolean> isProtected(AdminRequest request, String address) {
+    return Stages.flatMap(
+            AccountAddressValidator.account(address).stream().toList(),
+            typed ->
+                directory
+                    .get()
+                    .findAccount(typed.mailAddress())
+                    .thenCompose(found -> Stages.map(found.stream().toList(), request::mayManage)))
+        .thenApply(allowed -> allowed.contains(false));
   }
 
   /** The nodes have filtered by domain; this also hides the mail of a domain's earlier owner. */

@@ -59,8 +59,7 @@ record AccessSteps(OffboardingServices services, AccountId leaver, Offboarding.O
                         .suspend(leaver, Suspension.forwarding(order.party()))
                         .thenCompose(
                             done -> mail.credentialReset().reset(leaver, RandomSecret.token()))
-                        .thenCompose(
-                            done -> services.inspector().inspect(leaver, services.migrations())))));
+                        .thenCompose(done -> services.inspector().revokeAccess(leaver)))));
   }
 
   /** The tokens go first, because they are found through the roles. */

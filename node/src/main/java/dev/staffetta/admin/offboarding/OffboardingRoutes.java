@@ -123,7 +123,12 @@ public record OffboardingRoutes(Supplier<Offboardings> offboardings) implements 
             OFFBOARD_ACCOUNT,
             request ->
                 order(request)
-                    .thenCompose(order -> offboardings.get().begin(request.account(), order))
+                    .thenCompose(
+                        order ->
+                            request
+                                .inheritRoles()
+                                .thenCompose(
+                                    kept -> offboardings.get().begin(request.account(), order)))
                     .thenApply(begun -> report(request.caller(), begun))),
         Endpoint.of(
             GET_OFFBOARDING,

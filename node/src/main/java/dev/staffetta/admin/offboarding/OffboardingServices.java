@@ -2,7 +2,6 @@ package dev.staffetta.admin.offboarding;
 
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.account.AccountInspector;
-import dev.staffetta.migrate.job.MigrationAdmin;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.table.Tables;
@@ -18,7 +17,6 @@ public record OffboardingServices(
     Tables tables,
     AccessControl access,
     AccountInspector inspector,
-    MigrationAdmin migrations,
     RollingUpgradeGate upgrade,
     Materializer materializer,
     Clock clock) {

@@ -118,6 +118,10 @@ public final class Offboardings {
                     }));
   }
 
+  public CompletionStage<Boolean> hasBegun(AccountId account) {
+    return find(account).thenApply(Optional::isPresent);
+  }
+
   CompletionStage<Optional<Offboarding>> find(AccountId leaver) {
     return accountData.read(leaver, Offboarding.CODEC);
   }

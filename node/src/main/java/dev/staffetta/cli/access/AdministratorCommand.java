@@ -4,6 +4,7 @@ import dev.staffetta.admin.access.AdministratorRoutes;
 import dev.staffetta.admin.access.AdministratorRoutes.AdministratorInfo;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.client.AdminApiOptions;
+import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.SubcommandUsage;
 import java.io.PrintWriter;
@@ -53,8 +54,21 @@ public final class AdministratorCommand implements Runnable {
       })
   void add(@Mixin AdminApiOptions api, @Mixin Appointment appointment)
       throws CommandFailedException {
-    api.client()
-        .call(AdministratorRoutes.ADD_ADMINISTRATOR, appointment.domain(), appointment.address);
+    AdminClient client = api.client();
+    client.call(AdministratorRoutes.ADD_ADMINISTRATOR, appointment.domain(), appointment.address);
+    client.call(AdministratorRoutes.LIST_ADMINISTRATORS, appointment.domain()).stream()
+        .filter(
+            one -> one.address().equalsIgnoreCase(appointment.address) && !problemOf(one).isEmpty())
+        .forEach(one -> spec.commandLine().getErr().println(one.address() + problemOf(one)));
+  }
+
+  private static String problemOf(AdministratorInfo administrator) {
+    return switch (String.valueOf(administrator.state())) {
+      case "ended" -> " (ended with the access of whoever granted it; add it again to keep it)";
+      case "needs-password" ->
+          " (waits for a new password, because another tenant may know the present one)";
+      default -> "";
+    };
   }
 
   @Command(name = "list", description = "List a domain's administrators, one address per line.")
@@ -73,7 +87,8 @@ public final class AdministratorCommand implements Runnable {
           administrator ->
               out.println(
                   administrator.address()
-                      + administrator.expires().map(" until "::concat).orElse("")));
+                      + administrator.expires().map(" until "::concat).orElse("")
+                      + problemOf(administrator)));
     }
   }
 

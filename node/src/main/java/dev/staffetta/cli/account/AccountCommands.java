@@ -193,7 +193,7 @@ public final class AccountCommands implements Runnable {
       name = "passwd",
       description = {
         "Set an account's password. Prompts for the new password.",
-        "Sessions that logged in with the old password are closed."
+        "The account may be going to another person, so its sessions, app passwords, admin API tokens and recovery address end, and its passkeys no longer log in alone. Filters, forwards and shares stay."
       })
   void passwd(
       @Mixin AdminApiOptions api,
@@ -201,16 +201,26 @@ public final class AccountCommands implements Runnable {
       @Option(names = "--generate", description = "Generate a password, and print it.")
           boolean generates,
       @Option(
+              names = "--same-user",
+              description =
+                  "The user has only forgotten it: keep app passwords, passkeys, admin API tokens and the recovery address as they are.")
+          boolean isSameUser,
+      @Option(
               names = "--remove-app-passwords",
-              description = "Also remove the account's app passwords. By default they stay valid.")
+              description = "With --same-user, remove the app passwords all the same.")
           boolean removesAppPasswords,
       @Parameters(paramLabel = "ADDRESS", description = "The account.") String address)
       throws CommandFailedException {
     requireOnePasswordSource(password.isGiven(), generates);
     AdminClient client = api.client();
     String chosen = generates ? RandomSecret.password() : password.read(address);
-    client.call(
-        AccountRoutes.SET_PASSWORD, new AccountRoutes.PasswordBody(Optional.of(chosen)), address);
+    client
+        .request(
+            AccountRoutes.SET_PASSWORD,
+            new AccountRoutes.PasswordBody(Optional.of(chosen)),
+            address)
+        .query("same-user", Optional.of(true).filter(any -> isSameUser))
+        .send();
     if (generates) {
       spec.commandLine().getOut().println(chosen);
     }

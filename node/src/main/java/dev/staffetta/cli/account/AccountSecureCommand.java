@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "secure",
     description = {
       "Lock an intruder out of a compromised account.",
-      "Sets a new password, ends all sessions, and revokes app passwords, passkeys, calendar and password links, scheduled messages and the admin API tokens that the account created. Lists, for you to review, what still passes mail on or gives access, such as forwards, Sieve redirects, Bcc addresses and shared folders. Without --password-stdin, a password is generated and printed."
+      "Sets a new password, and ends all sessions, app passwords, second factors, links, scheduled messages and the admin API tokens and roles that the account created. Turns off and lists what passed its mail on or gave access to it: forwards, Sieve scripts that redirect, Bcc addresses and shared folders. Without --password-stdin, a password is generated and printed."
     })
 final class AccountSecureCommand implements Callable<Integer> {
 

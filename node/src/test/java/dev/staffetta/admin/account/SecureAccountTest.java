@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
-import dev.staffetta.cli.CommandRun;
 import dev.staffetta.client.ImapClient;
 import dev.staffetta.client.ManageSieveClient;
 import dev.staffetta.config.ListenerService;
@@ -68,7 +67,7 @@ class SecureAccountTest {
   }
 
   @Test
-  void showsForwardsAndRedirects() throws IOException {
+  void stopsAndShowsForwardsAndRedirects() throws IOException {
     ApiClient tenant = FIXTURE.tenant("leaking.example", "eve");
     String eve = "eve@leaking.example";
     TestNode.await(
@@ -91,12 +90,17 @@ class SecureAccountTest {
 
     assertThat(secured.hasNonNull("password")).isFalse();
     assertThat(secured.findValuesAsText("detail"))
-        .containsExactly("to one@remote.example", "active script 'x': redirect two@remote.example");
+        .containsExactly(
+            "stopped forwarding to one@remote.example",
+            "script 'x': redirect two@remote.example",
+            "deactivated the script 'x'");
+    assertThat(tenant.ok("POST /v1/accounts/" + eve + "/secure", "{}").findValuesAsText("detail"))
+        .as("the script is kept")
+        .containsExactly("script 'x': redirect two@remote.example");
   }
 
   @Test
-  void showsTheAddressesOfIdentitiesUntilTheyAreClearedAndCancelsScheduledMessages()
-      throws Exception {
+  void removesTheAddressesOfIdentitiesAndCancelsScheduledMessages() throws Exception {
     ApiClient tenant = FIXTURE.tenant("copied.example", "eve");
     String eve = "eve@copied.example";
     BrowserSession browser = BrowserSession.logIn(FIXTURE.web(), eve);
@@ -112,10 +116,9 @@ class SecureAccountTest {
 
     assertThat(tenant.ok(secure, body).findValuesAsText("detail"))
         .containsExactly(
-            eve + " has Bcc copy@remote.example",
-            eve + " has Reply-To reply@remote.example",
+            "removed Bcc copy@remote.example from " + eve,
+            "removed Reply-To reply@remote.example from " + eve,
             cancelled);
-    CommandRun.of(FIXTURE.node(), "account", "clear-bcc", eve).succeeded();
 
     assertThat(tenant.ok(secure, body).findValuesAsText("detail"))
         .as("the first response may have been lost")

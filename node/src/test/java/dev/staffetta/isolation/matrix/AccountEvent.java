@@ -18,7 +18,8 @@ record AccountEvent(String title, Consumer<Scene> action, Optional<Consumer<Scen
 
   static final List<AccountEvent> ALL =
       List.of(
-          new AccountEvent("new password", AccountEvent::changePassword),
+          new AccountEvent("new password", scene -> changePassword(scene, true)),
+          new AccountEvent("handover", scene -> changePassword(scene, false)),
           new AccountEvent("secure", AccountEvent::secure),
           SUSPENSION,
           new AccountEvent(
@@ -26,7 +27,7 @@ record AccountEvent(String title, Consumer<Scene> action, Optional<Consumer<Scen
           new AccountEvent("recreated", AccountEvent::recreate),
           new AccountEvent("new tenant", AccountEvent::passDomainOn));
 
-  /** No column of its own: it ends whatever a suspension stops. See {@link Credential#after}. */
+  /** No column of its own: it ends everything. */
   static final AccountEvent OFFBOARDING =
       new AccountEvent("offboarding", AccountEvent::offboard, Optional.of(AccountEvent::takeBack));
 
@@ -34,8 +35,10 @@ record AccountEvent(String title, Consumer<Scene> action, Optional<Consumer<Scen
     this(title, action, Optional.empty());
   }
 
-  private static void changePassword(Scene scene) {
-    scene.operator(EVENT).ok("PUT " + scene.accountPath() + "/password", PASSWORD_BODY);
+  private static void changePassword(Scene scene, boolean isSameUser) {
+    scene
+        .operator(EVENT)
+        .ok("PUT " + scene.accountPath() + "/password?same-user=" + isSameUser, PASSWORD_BODY);
     scene.password = NEW_PASSWORD;
   }
 
@@ -67,7 +70,7 @@ record AccountEvent(String title, Consumer<Scene> action, Optional<Consumer<Scen
 
   private static void takeBack(Scene scene) {
     resume(scene);
-    changePassword(scene);
+    changePassword(scene, true);
   }
 
   private static void rename(Scene scene, String localPart) {

@@ -6,7 +6,7 @@ import java.util.List;
  * Something that gives access to an account or acts for it: one row of the matrix.
  *
  * @param outcomes in the order of {@link AccountEvent#ALL}
- * @param finding what {@code account secure} must report, if it lists the credential
+ * @param finding what {@code account secure} must report; empty if it need not name the credential
  * @param isSingleUse whether a probe uses it up, so that it is tried only once, after the event
  * @param needsOwnAccount whether it turns off the password, which the other rows use
  */
@@ -32,7 +32,7 @@ record Credential(
     if (outcomes.length != AccountEvent.ALL.size()) {
       throw new IllegalArgumentException(title + " needs an outcome for each event");
     }
-    return new Credential(title, List.of(outcomes), factory, title, false, false);
+    return new Credential(title, List.of(outcomes), factory, "", false, false);
   }
 
   Credential listedAs(String text) {
@@ -49,11 +49,7 @@ record Credential(
 
   Outcome after(AccountEvent event) {
     if (event.equals(AccountEvent.OFFBOARDING)) {
-      // What the account has shared with others is not the leaver's access.
-      Outcome suspended = after(AccountEvent.SUSPENSION);
-      return suspended == Outcome.STAYS || title.equals("calendar grant")
-          ? suspended
-          : Outcome.ENDS;
+      return Outcome.ENDS;
     }
     return outcomes.get(AccountEvent.ALL.indexOf(event));
   }

@@ -70,17 +70,6 @@ final class Jobs {
     };
   }
 
-  /** It belongs to the domain, whoever added it. */
-  static Probe webhook(Scene scene) {
-    String path = "/v1/webhooks?domain=" + scene.domain;
-    scene
-        .console()
-        .ok(
-            "POST " + path,
-            "{'url':'" + scene.site.addPushEndpoint("hook-" + scene.domain, event -> {}) + "'}");
-    return () -> !scene.operator(USE).ok("GET " + path).isEmpty();
-  }
-
   /** An account is due until its run has ended. */
   private static boolean hasRun(JsonNode status) {
     return !status.hasNonNull("nextRun")

@@ -18,6 +18,7 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.peers.OidcProviderPeer;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.LoginSecurity;
+import dev.staffetta.system.MailSystem;
 import dev.staffetta.web.WebClient;
 import dev.staffetta.wire.FreePorts;
 import java.io.BufferedReader;
@@ -400,6 +401,66 @@ class SingleSignOnTest {
     assertThat(cli("domain", "oidc", "unlink", user).exitCode()).isZero();
     assertThat(imapByPassword(user, password)).contains("a NO");
     assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a OK");
+  }
+
+  @Test
+  void aNewUserAtTheProviderInheritsNoAccess() throws Exception {
+    String user = account("heir");
+    Path former = work.resolve("former.jar");
+    session(former, callback(former, user));
+    assertThat(cli("admin", "add", user).exitCode()).isZero();
+    assertThat(cli("account", "forward", user, "former@remote.example").exitCode()).isZero();
+
+    // The provider makes another subject of another spelling.
+    Path next = work.resolve("next.jar");
+    assertThat(session(next, "-i", callback(next, "HEIR@" + DOMAIN))).contains("__Host-staffetta=");
+
+    assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a NO");
+    assertThat(cli("account", "forward", user).output()).doesNotContain("former@");
+    assertThat(cli("admin", "list", DOMAIN).output()).doesNotContain(user);
+  }
+
+  @Test
+  void aDisabledUserHasNoAdminTokenAndNoPasswordAfterTheProviderIsRemoved() throws Exception {
+    String user = account("chief");
+    MailSystem mail = cluster.node(1).mail();
+    assertThat(cli("admin", "add", user).exitCode()).isZero();
+    Path jar = work.resolve("chief.jar");
+    session(jar, callback(jar, user));
+    session(
+        jar,
+        "-H",
+        "X-Staffetta-Console: 1",
+        "--json",
+        "{\"address\":\"%s\",\"password\":\"%s\"}".formatted(user, TestNode.PASSWORD),
+        web(1) + "/v1/session");
+    String token =
+        WebClient.json(
+                session(
+                    jar,
+                    "-H",
+                    "X-Staffetta-Console: 1",
+                    "--json",
+                    "{\"name\":\"chief\"}",
+                    web(1) + "/v1/tokens"))
+            .path("token")
+            .asText();
+    assertThat(curl("-i", "--oauth2-bearer", token, web(1) + "/v1/session")).contains(" 200");
+
+    provider.ask("disable", "'user':'" + user + "'");
+    soon()
+        .until(() -> curl("-i", "--oauth2-bearer", token, web(1) + "/v1/session").contains(" 401"));
+
+    Map<String, String> settings = TestNode.await(mail.domainSettings().current(DOMAIN)).values();
+    TestNode.await(
+        mail.domainSettings().change(DOMAIN, Map.of("oidc-issuer", "", "oidc-client-id", "")));
+    try {
+      assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a NO");
+    } finally {
+      TestNode.await(mail.domainSettings().change(DOMAIN, settings));
+      DomainSettingsStore other = cluster.node(2).mail().domainSettings();
+      TestNode.await(other.current(DOMAIN));
+    }
   }
 
   @Test

@@ -83,7 +83,9 @@ public record AccountDataType(
   public enum Secure {
     /** It gives access or acts without a login, so it is deleted or cancelled, and reported. */
     END,
-    /** It gives access or passes mail on, but the user may rely on it, so it is only reported. */
+    /** Only the part that gives access or passes mail on is turned off, and reported. */
+    STOP,
+    /** It gives access, but only an administrator or a provider sets it, so it is only reported. */
     LIST,
     /** It neither gives access nor passes mail on. */
     HARMLESS

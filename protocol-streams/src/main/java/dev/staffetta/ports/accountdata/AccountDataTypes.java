@@ -26,10 +26,11 @@ public final class AccountDataTypes {
 
   public static final AccountDataType FILTERS =
       value("rules", "Sieve scripts, vacation reply and sender lists", LARGE, ANY_LEVEL)
-          .declare(Restore.CONVERT, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.LIST);
+          .declare(Restore.CONVERT, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.STOP);
+
   public static final AccountDataType IDENTITIES =
       value("identities", "JMAP identities", LARGE, ANY_LEVEL)
-          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.LIST);
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.STOP);
   public static final AccountDataType DISPLAY_NAME =
       value("display-name", "the display name", SMALL, 5)
           .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
@@ -59,7 +60,7 @@ public final class AccountDataTypes {
           .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
   public static final AccountDataType SHARING =
       value("sharing", "grants", LARGE, 4)
-          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.LIST);
+          .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.STOP);
   public static final AccountDataType SHARED_SUBSCRIPTIONS =
       value("shared-subscriptions", "subscriptions to shared folders", LARGE, ANY_LEVEL)
           .declare(Restore.SEPARATELY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
@@ -175,6 +176,14 @@ public final class AccountDataTypes {
   public static final AccountDataType DECLARED_PASSWORD =
       value("declared-password", "the fingerprint of a declared password hash", SMALL, ANY_LEVEL)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
+  public static final AccountDataType ENDED_PASSWORDS =
+      value("ended-passwords", "the hashes of passwords that securing has ended", SMALL, 7)
+          .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
+
+  public static final AccountDataType LOGIN_ISSUERS =
+      value("login-issuers", "the domains of those who have handed out its logins", LARGE, 7)
+          .declare(Restore.COPY, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
+
   public static final AccountDataType PASSWORD_LINK =
       value("password-link", "an unused invitation or reset link", SMALL, 5)
           .declare(Restore.OMIT, Undelete.DISCARD, Export.OMIT, Purge.ERASE, Secure.END);

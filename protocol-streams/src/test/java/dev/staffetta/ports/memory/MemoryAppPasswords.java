@@ -23,7 +23,11 @@ final class MemoryAppPasswords implements AppPasswords {
 
   @Override
   public CompletionStage<String> add(
-      AccountId id, String name, Set<MailProtocol> opens, OptionalLong securityEpoch) {
+      AccountId id,
+      String name,
+      Set<MailProtocol> opens,
+      OptionalLong securityEpoch,
+      boolean isByPassword) {
     return mail.call(
         PortCall.APP_PASSWORDS,
         () -> {

@@ -94,6 +94,13 @@ final class MemoryDirectory extends MemoryAliases implements Directory {
   }
 
   @Override
+  public CompletionStage<Void> handOver(
+      AccountId account, String password, OptionalLong securityEpoch) {
+    return setPassword(account, password, securityEpoch)
+        .thenCompose(done -> mail.appPasswords().removeAll(account));
+  }
+
+  @Override
   public CompletionStage<Quota> quota(AccountId account) {
     return call(() -> mail.account(account).quota());
   }
