@@ -44,12 +44,10 @@ public record AccountMatcher(MailSystem mail) {
 
   /**
    * A key is used again after a removal without retention, but no mailbox number or UIDVALIDITY is.
-   * In an unrelated cluster, an account may have the saved account's original address.
+   * In an unrelated cluster, all of these may be equal by chance.
    */
   private boolean isOriginal(AccountId found, AccountOrigin origin) {
-    if (origin.getIsOfOtherCluster()
-        && !found.address().equals(origin.getAddress())
-        && found.address().equals(found.key())) {
+    if (origin.getIsOfOtherCluster()) {
       return false;
     }
     Stream<MailboxId> mailboxes =

@@ -4,6 +4,7 @@ import static dev.staffetta.backup.source.Blocking.await;
 
 import dev.staffetta.account.oidc.SavedAccountLink;
 import dev.staffetta.account.recovery.RecoveryState;
+import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.backup.proto.AccountMark;
 import dev.staffetta.backup.proto.AccountStep;
 import dev.staffetta.backup.proto.RestoreReply;
@@ -46,7 +47,7 @@ final class AccountRestorer {
   /** The reply says {@code is_created} until {@link #finish}. */
   RestoreReply begin(AccountStep step) {
     Optional<AccountId> same = matcher.find(step.getOrigin());
-    if (!step.getAllowsNewOwner() && (same.isEmpty() || step.getOrigin().getIsOfOtherCluster())) {
+    if (!step.getAllowsNewOwner() && same.isEmpty()) {
       domains.requireSameTenant(step.getDomain());
     }
     AccountId account = same.orElseGet(() -> successorOrNew(step));
@@ -148,6 +149,9 @@ final class AccountRestorer {
                     .ifPresent(type -> restore(account, type, FolderRestorer.bytes(value))));
     if (!step.getCredentials().isEmpty()) {
       await(mail.loginRestorer().restore(account, step.getCredentials()));
+    }
+    if (step.getIsWithoutAccess()) {
+      await(new AccountInspector(mail).stopCopies(account));
     }
     await(directory.setQuota(account, quota(step.hasQuotaBytes(), step.getQuotaBytes())));
     for (String name : await(mail.folders().tree(account)).subscriptions()) {

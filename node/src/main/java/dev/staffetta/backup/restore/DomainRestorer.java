@@ -109,9 +109,12 @@ record DomainRestorer(MailSystem mail, Store store) {
     if (hasNewTenant(saved)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
-          ("%s was added again after the backup, and may belong to another tenant now; to give its"
-                  + " present owner the old mail, add --to-new-owner")
-              .formatted(saved.getName()));
+          "%s %s, and may belong to another tenant; to give its present owner the old mail, add --to-new-owner"
+              .formatted(
+                  saved.getName(),
+                  saved.getIsOfOtherCluster()
+                      ? "exists here, but the backup is of another cluster"
+                      : "was added again after the backup"));
     }
   }
 
@@ -125,6 +128,9 @@ record DomainRestorer(MailSystem mail, Store store) {
     Optional<DomainMark> mark = mark(name);
     if (mark.isPresent()) {
       return mark.get().getOrigin() != saved.getGeneration();
+    }
+    if (saved.getIsOfOtherCluster()) {
+      return true;
     }
     Optional<String> tenancy = settings.get().get(DomainSettings.TENANCY);
     if (tenancy.isPresent() && !saved.getTenancy().isEmpty()) {

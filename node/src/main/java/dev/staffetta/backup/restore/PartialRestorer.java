@@ -31,6 +31,7 @@ import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.records.SavedCollections;
+import dev.staffetta.store.identity.ClusterLineage;
 import dev.staffetta.store.keys.KeyFamily;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,11 +83,14 @@ public final class PartialRestorer implements AutoCloseable {
    *
    * @param skipsDamaged a damaged message becomes a notice
    * @param allowsNewOwner mail may go to a later holder of an address, or tenant of a domain
+   * @param restoresAccess recreated accounts get their logins, forwards and grants, although those
+   *     may have been ended since the backup
    */
   public record Job(
       RestoreTarget target,
       boolean skipsDamaged,
       boolean allowsNewOwner,
+      boolean restoresAccess,
       Path scratchDirectory,
       Progress progress,
       Problems problems) {}
@@ -120,10 +124,6 @@ public final class PartialRestorer implements AutoCloseable {
     this.saved = new SavedCluster(point, job, packs);
     this.origins = new SavedOrigins(saved, isOfOtherCluster);
     this.omissions = new Omissions(saved);
-    if (isOfOtherCluster) {
-      warnings.add(
-          "The backup is of another cluster; accounts that exist here were matched by address.");
-    }
   }
 
   public Result restoreDomain(String name) {
@@ -180,9 +180,13 @@ public final class PartialRestorer implements AutoCloseable {
     packs.close();
   }
 
-  /** A standby that has taken over has the same accounts as its primary. */
+  /**
+   * A restored cluster, and a standby that has taken over, have the same accounts as their source.
+   */
   private static boolean isOf(String cluster, RestorePoint point) {
-    return cluster.equals(point.manifest().getCluster().getName())
+    String saved = point.manifest().getCluster().getName();
+    return cluster.equals(saved)
+        || ClusterLineage.of(cluster).hasDivergedFrom(ClusterLineage.of(saved))
         || new SiteMarks(point.repository()).read().leadsTo(point.manifest(), cluster);
   }
 
@@ -271,8 +275,7 @@ public final class PartialRestorer implements AutoCloseable {
         new SavedCollections(
             GroupwareKeys.source(saved.of(account.key()).records()), account, job.problems()::add);
     AccountStep.Builder step =
-        steps
-            .account(domain)
+        (job.restoresAccess() ? steps.account(domain) : steps.accountWithoutAccess(domain))
             .setOrigin(origins.of(account).orElseThrow())
             .setDomain(origins.of(domain))
             .setAllowsNewOwner(job.allowsNewOwner())
@@ -444,9 +447,19 @@ public final class PartialRestorer implements AutoCloseable {
   private void restoreRoutingAndGrants(
       SavedDomain domain, Function<SavedRouting, Stream<AliasStep>> aliases) {
     SavedRouting routing = new SavedRouting(saved, origins, domain, createdAccounts.keySet());
-    addAliases(Stream.concat(aliases.apply(routing), routing.forwards()).toList());
+    addAliases(
+        Stream.concat(
+                aliases.apply(routing), routing.forwards().filter(any -> job.restoresAccess()))
+            .toList());
     routing.foreignReferences().forEach(omissions::add);
-    addGrants();
+    if (job.restoresAccess()) {
+      addGrants();
+    } else {
+      createdAccounts
+          .values()
+          .forEach(
+              address -> omissions.add("logins, forwards and grants (see --with-access)", address));
+    }
     createdAccounts.forEach(
         (account, address) -> {
           if (!incompleteAccounts.contains(account)) {

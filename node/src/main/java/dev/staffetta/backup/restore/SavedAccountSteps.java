@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
+import com.google.common.io.BaseEncoding;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.staffetta.account.SavedAccount;
@@ -17,6 +18,7 @@ import dev.staffetta.imap.metadata.MetadataAnnotations;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.MailboxId;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataType.Restore.Method;
@@ -92,6 +94,35 @@ final class SavedAccountSteps {
                     .setIsSuspendedByOperator(suspension.isByOperator())
                     .addAllSuspensionEntries(suspension.storedEntries()));
     return step;
+  }
+
+  /**
+   * The same account suspended, with a password that nobody knows, and without its other logins.
+   */
+  AccountStep.Builder accountWithoutAccess(SavedDomain domain) {
+    AccountStep.Builder step = account(domain);
+    // The same in each run, so that a repeated restore recognizes the account.
+    String noise =
+        BaseEncoding.base64()
+            .omitPadding()
+            .encode(Hashing.sha256().hashString(account.passwordHash(), UTF_8).asBytes());
+    AccountDataTypes.all().stream()
+        .filter(type -> type.secure() == AccountDataType.Secure.END)
+        .forEach(type -> step.removeNotes(type.name()));
+    Suspension byOperator =
+        Suspension.by(Suspension.Party.OPERATOR, step.getSuspensionDefersMail());
+    return step.setPasswordHash("$argon2id$v=19$m=19456,t=2,p=1$%s$%<s".formatted(noise))
+        .clearCredentials()
+        .setIsWithoutAccess(true)
+        .setIsSuspended(true)
+        .setIsSuspendedByOperator(true)
+        .clearSuspensionEntries()
+        .addAllSuspensionEntries(
+            domain
+                .suspension(id)
+                .map(old -> old.with(byOperator))
+                .orElse(byOperator)
+                .storedEntries());
   }
 
   FolderStep.Builder folder(BackupId backup, MailboxId mailbox, MailboxTable.FolderRow folder) {

@@ -65,6 +65,7 @@ final class SavedOrigins {
             RestoreMark.ofDomain(records.get(UndeleteKeys.restoredDomain(name)), generation)
                 .map(DomainMark::getOrigin)
                 .orElse(generation))
+        .setIsOfOtherCluster(isOfOtherCluster)
         .setTenancy(domain.settings().get(DomainSettings.TENANCY).orElse(""))
         .build();
   }

@@ -122,8 +122,14 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--to-new-owner",
       description =
-          "Restore mail even if the address belongs to another account by now, or the domain was removed and added again.")
+          "Restore mail even if the address belongs to another account by now, the domain was removed and added again, or the backup is of another cluster.")
   private boolean allowsNewOwner;
+
+  @Option(
+      names = "--with-access",
+      description =
+          "Give recreated accounts the passwords, second factors, forwards and grants of the backup, even those that were ended since. By default they are suspended, and have none.")
+  private boolean restoresAccess;
 
   @Override
   public Integer call() throws CommandFailedException {
@@ -134,8 +140,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (folder.isPresent() && account.isEmpty()) {
       throw usage("--folder needs --account");
     }
-    if (allowsNewOwner && domain.isEmpty() && account.isEmpty()) {
-      throw usage("--to-new-owner needs --domain or --account");
+    if ((allowsNewOwner || restoresAccess) && domain.isEmpty() && account.isEmpty()) {
+      throw usage(
+          (allowsNewOwner ? "--to-new-owner" : "--with-access") + " needs --domain or --account");
     }
     if (modes == 1
         && (config.isPresent()
@@ -234,6 +241,7 @@ public final class RestoreCommand implements Callable<Integer> {
                       cluster,
                       skipsDamaged,
                       allowsNewOwner,
+                      restoresAccess,
                       BackupOptions.SCRATCH,
                       progress,
                       new Problems());
@@ -262,7 +270,9 @@ public final class RestoreCommand implements Callable<Integer> {
                 lines.add("The messages of folders that are in use are below '" + parent + "'."));
     if (!result.createdAccounts().isEmpty()) {
       lines.add(
-          "Created %s with the passwords, two-factor authentication and settings of the backup."
+          (restoresAccess
+                  ? "Created %s with the passwords, two-factor authentication and settings of the backup."
+                  : "Created %s, suspended and without a password. To let a user in, run 'account resume' and 'account passwd'. To get the logins of the backup instead, remove the accounts and restore again with --with-access.")
               .formatted(QuantityFormat.count(result.createdAccounts().size(), "account")));
     }
     lines.addAll(result.warnings());

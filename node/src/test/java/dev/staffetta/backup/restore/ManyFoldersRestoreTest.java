@@ -272,7 +272,8 @@ class ManyFoldersRestoreTest {
         Repository.open(
             ObjectStorage.open(backups.toString(), none, directory), BackupSecret.ofKeyFile(key));
     PartialRestorer.Job job =
-        new PartialRestorer.Job(target, false, false, directory, new Progress(), new Problems());
+        new PartialRestorer.Job(
+            target, false, false, true, directory, new Progress(), new Problems());
 
     return new PartialRestorer(RestorePoint.ofBackup(repository, repository.backups().get(0)), job);
   }

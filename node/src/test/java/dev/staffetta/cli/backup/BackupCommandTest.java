@@ -226,8 +226,10 @@ class BackupCommandTest {
     live("account", "remove", CAROL).succeeded();
     TestNode.await(node.directory().removeDomain("example.org"));
 
-    live("restore", backups, "--key-file", key, "--domain", "example.org").succeeded();
-    live("restore", backups, "--key-file", key, "--domain", "example.org").succeeded();
+    live("restore", backups, "--key-file", key, "--domain", "example.org", "--with-access")
+        .succeeded();
+    live("restore", backups, "--key-file", key, "--domain", "example.org", "--with-access")
+        .succeeded();
 
     assertThat(mail(node, CAROL, "INBOX")).hasSize(1).isEqualTo(before);
     assertThat(live("alias", "list").succeeded()).contains("info@example.org");
@@ -271,7 +273,7 @@ class BackupCommandTest {
     live("account", "remove", temp).succeeded();
     node.addAccount(temp, TestNode.PASSWORD);
 
-    live("restore", backups, "--key-file", key, "--account", desk).succeeded();
+    live("restore", backups, "--key-file", key, "--account", desk, "--with-access").succeeded();
 
     assertThat(live("account", "shares", desk).succeeded().replaceAll(" +", " ").lines().skip(1))
         .containsExactly(
@@ -315,7 +317,8 @@ class BackupCommandTest {
     node.addAccount(cid, TestNode.PASSWORD);
     live("alias", "add", "boss@full.example", ben).succeeded();
 
-    String said = live("restore", backups, "--key-file", key, "--account", amy).succeeded();
+    String said =
+        live("restore", backups, "--key-file", key, "--account", amy, "--with-access").succeeded();
 
     assertThat(said)
         .contains(
@@ -359,7 +362,8 @@ class BackupCommandTest {
     live("domain", "alias", "remove", "resumed-too.example").succeeded();
     removeDomain("resumed.example", amy, team);
     List<Object> restore =
-        List.of("restore", backups, "--key-file", key, "--domain", "resumed.example");
+        List.of(
+            "restore", backups, "--key-file", key, "--domain", "resumed.example", "--with-access");
 
     assertThatThrownBy(() -> restoreUntilTheFirstMessage(backups, "resumed.example"))
         .hasMessage("killed");
@@ -407,6 +411,70 @@ class BackupCommandTest {
     assertThat(live("account", "list").succeeded()).doesNotContain(ben);
     live(restore, "--account", amy, "--to-new-owner").succeeded();
     assertThat(mail(node, amy, "INBOX")).hasSize(1);
+  }
+
+  @Test
+  void aRecreatedAccountHasItsMailButNoAccessByDefault() throws Exception {
+    String amy = "amy@locked.example";
+    addDomain("locked.example", amy);
+    append(amy, 2_000);
+    live("account", "app-password", "add", amy, "phone").succeeded();
+    live("account", "forward", amy, "amy@remote.example").succeeded();
+    Path script =
+        Files.writeString(directory.resolve("copy.sieve"), "redirect \"amy@remote.example\";");
+    live("account", "sieve", "put", amy, "copy", script, "--activate").succeeded();
+    Path backups = directory.resolve("locked");
+    create(backups).succeeded();
+    live("account", "remove", amy).succeeded();
+
+    assertThat(live("restore", backups, "--key-file", key, "--account", amy).succeeded())
+        .contains("suspended and without a password", "--with-access");
+
+    AccountId account =
+        TestNode.await(node.directory().requireAccount(new AccountId(amy).mailAddress()));
+    assertThat(TestNode.await(node.directory().isSuspended(account))).isTrue();
+    assertThat(
+            TestNode.await(node.mail().declaredPasswords().hasPassword(account, TestNode.PASSWORD)))
+        .isFalse();
+    assertThat(TestNode.await(node.mail().appPasswords().list(account))).isEmpty();
+    assertThat(TestNode.await(node.directory().listing().forwardOf(account))).isEmpty();
+    assertThat(TestNode.await(node.mail().scripts().all(account)).all())
+        .singleElement()
+        .matches(kept -> !kept.isActive());
+    live("account", "resume", amy).succeeded();
+    TestNode.await(node.directory().setPassword(account, TestNode.PASSWORD));
+    assertThat(mail(node, amy, "INBOX")).hasSize(1);
+  }
+
+  @Test
+  void anotherClustersBackupReachesAnExistingAccountOnlyOnRequest() throws Exception {
+    String amy = "amy@twice.example";
+    addDomain("twice.example", amy);
+    append(amy, 2_000);
+    Path backups = directory.resolve("twice");
+    create(backups).succeeded();
+
+    try (TestNode other = TestNode.start(directory.resolve("unrelated"))) {
+      TestNode.await(other.directory().addDomain("twice.example"));
+      other.addAccount(amy, TestNode.PASSWORD);
+      List<Object> restore =
+          List.of(
+              "restore",
+              backups,
+              "--key-file",
+              key,
+              "--url",
+              other.node().adminUrl(),
+              "--token",
+              other.node().token(),
+              "--account",
+              amy);
+
+      assertThat(CliRun.of(restore).failed()).contains("another cluster", "--to-new-owner");
+      assertThat(mail(other, amy, "INBOX")).isEmpty();
+      CliRun.of(restore, "--to-new-owner").succeeded();
+      assertThat(mail(other, amy, "INBOX")).hasSize(1);
+    }
   }
 
   @Test
@@ -556,7 +624,8 @@ class BackupCommandTest {
         Repository.open(
             ObjectStorage.open(backups.toString(), none, directory), BackupSecret.ofKeyFile(key));
     PartialRestorer.Job job =
-        new PartialRestorer.Job(dying, false, false, directory, new Progress(), new Problems());
+        new PartialRestorer.Job(
+            dying, false, false, true, directory, new Progress(), new Problems());
     try (PartialRestorer restorer =
         new PartialRestorer(RestorePoint.ofBackup(repository, repository.backups().get(0)), job)) {
       restorer.restoreDomain(domain);

@@ -159,7 +159,7 @@ class GroupwareLifecycleTest {
     assertThat(run("account", "undelete", RENAMED, "--type", "calendars"))
         .contains("nothing to restore");
 
-    assertThat(run("restore", backup(), "--account", RENAMED))
+    assertThat(run("restore", backup(), "--account", RENAMED, "--with-access"))
         .contains("events restored: 1.", "has changed since");
 
     assertThat(user.bodies(BOOK).get("ada")).isEqualTo("edited");
@@ -190,7 +190,7 @@ class GroupwareLifecycleTest {
   @Test
   @Order(7)
   void aRecreatedAccountKeepsItsCollectionNumbersButNotItsTokens() {
-    run("restore", backup(), "--domain", TestNode.DOMAIN);
+    run("restore", backup(), "--domain", TestNode.DOMAIN, "--with-access");
     user =
         new GroupwareAccount(
             node.groupwareStore(),

@@ -241,7 +241,8 @@ class AccountDataLifecycleTest {
   @Test
   @Order(10)
   void anAccountRestoreFollowsEachPolicyAndNamesWhatItOmits() {
-    String report = run("restore", backupArguments(), "--account", RENAMED, "--json");
+    String report =
+        run("restore", backupArguments(), "--account", RENAMED, "--with-access", "--json");
 
     AccountId recreated = currentAccount();
     assertThat(AccountDataTypes.all())
