@@ -33,7 +33,7 @@ export const OVERVIEW_TAB = {
   }),
   view: (account, {login, quota, administrators, memberships, calendar, offboarding, suspension}) => {
     const {address} = account;
-    const isAdministrator = administrators.some((each) => each.address === address);
+    const isAdministrator = administrators.some((each) => each.address === address && each.state !== 'ended');
     return [
       cardView({title: t('profile'), actions: [commandButton(changeName(account)), commandButton(renameAccount(address))]}, factsView([
         [common('name'), account.name || common('none')],

@@ -59,10 +59,11 @@ export const resetPassword = (/** @type {string} */ address) => ({
   fields: [
     ...LINK_OR_PASSWORD_FIELDS,
     {name: 'expires', label: t('validFor'), value: '7d', options: [['1h', t('hour')], ['1d', t('day')], ['7d', t('week')], ['30d', t('month')]], isShown: ({method}) => method === 'link'},
+    {name: 'sameUser', label: t('sameUser'), type: 'checkbox', isShown: ({method}) => method === 'password'},
   ],
-  line: ({method, expires}) => `staffetta account ${method === 'link' ? `password-link --expires ${expires}` : 'passwd'} ${word(address)}`,
-  run: async ({method, password, expires}) =>
-    method === 'link' ? showLink(address, await createLink(address, expires)) : ask(`PUT /v1/accounts/${part(address)}/password?refuse-common-passwords=true`, {password}).catch(explainRefusal),
+  line: ({method, expires, sameUser}) => `staffetta account ${method === 'link' ? `password-link --expires ${expires}` : `passwd${sameUser ? ' --same-user' : ''}`} ${word(address)}`,
+  run: async ({method, password, expires, sameUser}) =>
+    method === 'link' ? showLink(address, await createLink(address, expires)) : ask(`PUT /v1/accounts/${part(address)}/password?refuse-common-passwords=true&same-user=${Boolean(sameUser)}`, {password}).catch(explainRefusal),
 });
 
 /** @returns {Command} */

@@ -122,7 +122,7 @@ const aliasDomainsView = (/** @type {string} */ name, /** @type {Api.AliasDomain
 
 const administratorsView = (/** @type {string} */ name, /** @type {Api.AdministratorInfo[]} */ all) =>
   cardView({name: 'administrators', title: t('administrators'), text: all.length ? '' : common('none'), actions: commandButton(addAdministrator(name))},
-    all.map(({address, expires}) => html`<p class="line"><span class="grow">${withNote(address, expires && t('until', localTime(expires)))}</span>
+    all.map(({address, expires, state: role}) => html`<p class="line"><span class="grow">${withNote(address, t.or(`role.${role}`, expires ? t('until', localTime(expires)) : ''))}</span>
       ${commandButton(removeAdministrator(name, address))}</p>`));
 
 /** The card on which a setting appears. Only operators get the cards of routing and policies. */

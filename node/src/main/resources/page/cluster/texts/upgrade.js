@@ -291,6 +291,16 @@ export const t = texts({
     es: 'Cifrado de los datos almacenados',
     pt: 'Criptografia dos dados armazenados',
   },
+  'feature.holder-epochs': {
+    en: 'What a login leaves behind ends with it',
+    it: 'Ciò che un accesso lascia dietro di sé termina con esso',
+    he: 'מה שכניסה משאירה אחריה מסתיים יחד איתה',
+    ar: 'ما يتركه تسجيل الدخول ينتهي بانتهائه',
+    de: 'Was eine Anmeldung hinterlässt, endet mit ihr',
+    fr: 'Ce qu’un accès laisse derrière lui prend fin avec lui',
+    es: 'Lo que deja un acceso termina con él',
+    pt: 'O que um acesso deixa para trás termina com ele',
+  },
   'feature.languages': {
     en: 'The server writes its mail in the language of the user or domain',
     it: 'Il server scrive i suoi messaggi nella lingua dell’utente o del dominio',
