@@ -1,7 +1,6 @@
 package dev.staffetta.node;
 
 import dev.staffetta.admin.access.AccessControl;
-import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.offboarding.OffboardingServices;
 import dev.staffetta.admin.offboarding.Offboardings;
@@ -19,6 +18,7 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.jobs.JobTimer;
+import dev.staffetta.system.AccountInspector;
 import dev.staffetta.system.MailSystem;
 import java.time.Clock;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -1,10 +1,10 @@
 package dev.staffetta.admin.offboarding;
 
 import dev.staffetta.admin.access.AccessControl;
-import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.store.table.Tables;
+import dev.staffetta.system.AccountInspector;
 import dev.staffetta.system.MailSystem;
 import java.time.Clock;
 import java.util.Optional;

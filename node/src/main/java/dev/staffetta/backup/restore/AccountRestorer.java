@@ -4,7 +4,6 @@ import static dev.staffetta.backup.source.Blocking.await;
 
 import dev.staffetta.account.oidc.SavedAccountLink;
 import dev.staffetta.account.recovery.RecoveryState;
-import dev.staffetta.admin.account.AccountInspector;
 import dev.staffetta.backup.proto.AccountMark;
 import dev.staffetta.backup.proto.AccountStep;
 import dev.staffetta.backup.proto.RestoreReply;
@@ -21,6 +20,7 @@ import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataType.Restore.Method;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sievefilter.AccountFilterSettings;
+import dev.staffetta.system.AccountInspector;
 import dev.staffetta.system.MailSystem;
 import java.util.Optional;
 import java.util.OptionalLong;

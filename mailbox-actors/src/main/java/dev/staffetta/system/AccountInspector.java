@@ -1,4 +1,4 @@
-package dev.staffetta.admin.account;
+package dev.staffetta.system;
 
 import com.google.common.collect.Maps;
 import dev.staffetta.async.Stages;
@@ -18,7 +18,6 @@ import dev.staffetta.ports.accountdata.AccountDataType;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sieve.OutboundActions;
 import dev.staffetta.sievefilter.AccountFilterSettings;
-import dev.staffetta.system.MailSystem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -279,7 +278,7 @@ public record AccountInspector(MailSystem mail) {
         .formatted(String.join(", ", message.recipients()), message.sendAt());
   }
 
-  static List<AccountFinding> findings(String kind, Stream<String> details) {
+  public static List<AccountFinding> findings(String kind, Stream<String> details) {
     return details.map(detail -> new AccountFinding(kind, detail)).toList();
   }
 }
