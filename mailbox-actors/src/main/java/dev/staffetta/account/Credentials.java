@@ -25,7 +25,7 @@ public record Credentials(String passwordHash, LoginState logins) implements Ent
     return switch (authority.credential()) {
       case Authority.NO_CREDENTIAL, Authority.ACCESS_TOKEN -> true;
       case Authority.UNCHANGED_PASSWORD -> logins.passwordChanges() <= authority.passwordChanges();
-      case Authority.SAME_HOLDER -> logins.holder().firstPassword() <= authority.passwordChanges();
+      case Authority.SAME_HOLDER -> logins.holder().hadPassword(authority.passwordChanges());
       case Authority.OWN_PASSWORD ->
           logins.passwordChanges() <= authority.passwordChanges() && !logins.requiresSecondFactor();
       default -> CredentialIds.of(logins, now).contains(authority.credential());

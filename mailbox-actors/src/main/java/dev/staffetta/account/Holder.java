@@ -13,6 +13,11 @@ public record Holder(long firstPassword, long invitedMillis) {
   /** The holder of an account that was never handed over. */
   public static final Holder FIRST = new Holder(0, 0);
 
+  /** Whether this person had the account already after so many changes of its password. */
+  public boolean hadPassword(long passwordChanges) {
+    return passwordChanges >= firstPassword;
+  }
+
   Holder invitedAt(Instant now) {
     return new Holder(firstPassword, now.toEpochMilli());
   }

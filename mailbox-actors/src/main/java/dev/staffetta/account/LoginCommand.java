@@ -396,7 +396,7 @@ public sealed interface LoginCommand<R>
           logins.passwordChanges(),
           Math.max(logins.securityEpoch(), saved.securityEpoch()),
           logins.passkeys().or(saved::passkeys),
-          logins.holder());
+          logins.laterHolder());
     }
 
     /** Omits the secrets. */

@@ -13,7 +13,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -35,6 +34,7 @@ import java.util.stream.Stream;
  *     the time, in milliseconds since 1970, at which the account was last secured or took over the
  *     address of another; a removal adds one. It never falls, also when the key is used again
  * @param passkeys empty if the account never had one
+ * @param laterHolder empty for the first holder
  */
 @JsonTypeName("Logins")
 public record LoginState(
@@ -46,7 +46,7 @@ public record LoginState(
     long passwordChanges,
     long securityEpoch,
     Optional<PasskeyEnrollment> passkeys,
-    Holder holder) {
+    Optional<Holder> laterHolder) {
 
   static final LoginState NONE =
       new LoginState(
@@ -58,7 +58,7 @@ public record LoginState(
           0,
           0,
           Optional.empty(),
-          Holder.FIRST);
+          Optional.empty());
 
   private static final int MAX_APP_PASSWORDS = 50;
   private static final int MAX_BROWSER_SESSIONS = 50;
@@ -135,8 +135,11 @@ public record LoginState(
   public LoginState {
     appPasswords = List.copyOf(appPasswords);
     pages = List.copyOf(pages);
-    // A node of the previous release sends none.
-    holder = Objects.requireNonNullElse(holder, Holder.FIRST);
+    laterHolder = laterHolder.filter(holder -> !holder.equals(Holder.FIRST));
+  }
+
+  public Holder holder() {
+    return laterHolder.orElse(Holder.FIRST);
   }
 
   /** Finds the app password that matches the entered text. */
@@ -244,7 +247,7 @@ public record LoginState(
             passwordChanges,
             securityEpoch,
             passkeys,
-            holder);
+            laterHolder);
   }
 
   private LoginState usedAppPassword(String name, LocalDate today) {
@@ -377,7 +380,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         changed,
-        holder);
+        laterHolder);
   }
 
   LoginState with(Optional<TotpEnrollment> factor) {
@@ -390,7 +393,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         passkeys,
-        holder);
+        laterHolder);
   }
 
   /**
@@ -407,7 +410,7 @@ public record LoginState(
             passwordChanges + 1,
             securityEpoch,
             passkeys,
-            holder)
+            laterHolder)
         .withLdapPassword(
             elsewhere
                 .filter(any -> !appPasswords.isEmpty() || !storedPasskeys().isEmpty())
@@ -434,7 +437,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         passkeys,
-        changed);
+        Optional.of(changed));
   }
 
   /** Raises the security epoch to this time, and by one at least. */
@@ -459,7 +462,7 @@ public record LoginState(
         passwordChanges,
         epoch,
         passkeys,
-        holder);
+        laterHolder);
   }
 
   /** Replaces the cached LDAP password. */
@@ -473,7 +476,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         passkeys,
-        holder);
+        laterHolder);
   }
 
   private LoginState withAppPasswords(List<StoredAppPassword> changed) {
@@ -486,7 +489,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         passkeys,
-        holder);
+        laterHolder);
   }
 
   private LoginState withBrowserSessions(List<StoredBrowserSession> changed) {
@@ -499,7 +502,7 @@ public record LoginState(
         passwordChanges,
         securityEpoch,
         passkeys,
-        holder);
+        laterHolder);
   }
 
   private static Instant truncateToSeconds(Instant time) {

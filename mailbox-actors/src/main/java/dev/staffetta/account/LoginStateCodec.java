@@ -77,7 +77,7 @@ final class LoginStateCodec {
         logins.hasPasskeys()
             ? Optional.of(PasskeyCodec.passkeys(logins.getPasskeys()))
             : Optional.empty(),
-        new Holder(logins.getHolderFirstPassword(), logins.getHolderInvitedMillis()));
+        Optional.of(new Holder(logins.getHolderFirstPassword(), logins.getHolderInvitedMillis())));
   }
 
   private static AccountProto.Logins.Page session(StoredBrowserSession session) {

@@ -87,7 +87,7 @@ class AccountSerializerTest {
           0,
           0,
           Optional.empty(),
-          Holder.FIRST);
+          Optional.empty());
 
   private static final Map<String, Object> VALUES =
       Map.ofEntries(

@@ -233,12 +233,17 @@ class RequiredTwoFactorTest {
             .ok("POST /login/programs", "{'name':'Phone'," + dan.credentials() + "}")
             .path("password")
             .asText();
+    String scanner =
+        admin
+            .ok("POST /v1/accounts/" + dan.address() + "/app-passwords", "{'name':'Scanner'}")
+            .path("password")
+            .asText();
     try (ImapClient before = imap();
         ImapClient during = imap();
         ImapClient after = imap();
         ImapClient withAppPassword = imap()) {
       before.login(dan.address(), TestNode.PASSWORD);
-      withAppPassword.login(dan.address(), phone);
+      withAppPassword.login(dan.address(), scanner);
 
       configure(admin, domain, "'two-factor':'required'");
 
@@ -271,6 +276,7 @@ class RequiredTwoFactorTest {
       await().atMost(TIMEOUT).until(() -> !isLoggedIn(session));
       assertThatThrownBy(() -> after.login(dan.address(), TestNode.PASSWORD))
           .hasMessageContaining(" NO ");
+      assertThatThrownBy(() -> after.login(dan.address(), phone)).hasMessageContaining(" NO ");
       assertThatCode(() -> withAppPassword.ok("NOOP")).doesNotThrowAnyException();
     }
   }

@@ -109,7 +109,7 @@ public record SecurityNoticeSender(
             directory
                 .isSuspended(account)
                 .thenCombine(
-                    verifier.isValid(account, to),
+                    verifier.isValidButForHandover(account, to),
                     (isSuspended, isValid) -> isValid && !isSuspended)
                 .thenCompose(
                     isAllowed ->

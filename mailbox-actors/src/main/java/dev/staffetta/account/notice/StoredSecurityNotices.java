@@ -64,7 +64,12 @@ public record StoredSecurityNotices(
                                 SecurityNotice.State.BEGUN,
                                 kind,
                                 clock.instant(),
-                                recoveryAddress,
+                                recoveryAddress.filter(
+                                    address ->
+                                        current
+                                            .logins()
+                                            .holder()
+                                            .hadPassword(address.passwordChanges())),
                                 oneLine(detail),
                                 isInUse(current.logins()),
                                 Optional.empty())));

@@ -39,12 +39,12 @@ public record ConfirmedAddress(
 
   public String line() {
     return String.join(
-        "\t",
-        address.toString(),
-        proposed.toString(),
-        issuer.map(Authority::toText).orElse(""),
-        holder.map(Authority::toText).orElse(""),
-        Long.toString(passwordChanges));
+            "\t",
+            address.toString(),
+            proposed.toString(),
+            issuer.map(Authority::toText).orElse(""),
+            holder.map(Authority::toText).orElse(""))
+        + (passwordChanges == 0 ? "" : "\t" + passwordChanges);
   }
 
   private static Optional<Authority> authority(String field) {

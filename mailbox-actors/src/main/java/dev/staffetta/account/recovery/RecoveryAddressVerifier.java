@@ -31,16 +31,12 @@ public record RecoveryAddressVerifier(
   public record Destination(boolean isHosted, Optional<AccountId> account) {}
 
   /**
-   * Whether links and notices may be sent to the address.
+   * Whether links may be sent to the address.
    *
    * @param account at its current address
    */
   public CompletionStage<Boolean> isValid(AccountId account, ConfirmedAddress confirmed) {
-    return confirmed
-        .issuer()
-        .map(issuer -> passwordLinks.hasAuthority(issuer, confirmed.proposed(), account))
-        .orElseGet(() -> CompletableFuture.completedStage(true))
-        .thenCombine(hasSameHolder(confirmed), Boolean::logicalAnd)
+    return isValidButForHandover(account, confirmed)
         .thenCombine(
             authorities.check(
                 Authority.ofAccount(
@@ -49,6 +45,16 @@ public record RecoveryAddressVerifier(
                     Authority.NOT_STORED,
                     confirmed.passwordChanges())),
             (isValid, user) -> isValid && user != Authorities.Status.ENDED);
+  }
+
+  /** Whether a stored notice may be sent: the one about a handover is the last that it gets. */
+  public CompletionStage<Boolean> isValidButForHandover(
+      AccountId account, ConfirmedAddress confirmed) {
+    return confirmed
+        .issuer()
+        .map(issuer -> passwordLinks.hasAuthority(issuer, confirmed.proposed(), account))
+        .orElseGet(() -> CompletableFuture.completedStage(true))
+        .thenCombine(hasSameHolder(confirmed), Boolean::logicalAnd);
   }
 
   /** Empty for a remote address; refused for a hosted one that is not one account's. */

@@ -3,7 +3,6 @@ package dev.staffetta.account.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.account.CredentialIds;
-import dev.staffetta.account.Holder;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
@@ -56,6 +55,6 @@ class LoginPolicyTest {
         0,
         0,
         Optional.empty(),
-        Holder.FIRST);
+        Optional.empty());
   }
 }

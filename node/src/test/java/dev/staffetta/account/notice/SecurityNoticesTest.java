@@ -51,7 +51,7 @@ class SecurityNoticesTest {
                     all.put("main", "if true { redirect \"filter@remote.example\"; } discard;")
                         .activate("main")));
     tenant.ok("PUT /v1/forwards/" + ada, "{'targets':['forward@remote.example']}");
-    tenant.ok("PUT " + path + "/password", SAME_PASSWORD);
+    tenant.ok("PUT " + path + "/password?same-user=true", SAME_PASSWORD);
     tenant.ok("POST " + path + "/app-passwords", "{'name':'Call 555-0100'}");
     byte[] secret = Totp.bytes(await(mail().twoFactorAuth().enrol(ada)).secret());
     await(
@@ -124,6 +124,22 @@ class SecurityNoticesTest {
 
     outside.awaitMessages("was changed or reset", 1);
     assertThat(inbox(ada)).isEmpty();
+  }
+
+  @Test
+  void theNoticeOfAHandoverIsTheLastThatARecoveryAddressGets() throws Exception {
+    ApiClient tenant = NODE.tenant("handed.example", "ada");
+    AccountId ada = new AccountId("ada@handed.example");
+    RecoveryInbox outside = recoveryAddress(tenant, ada);
+
+    tenant.ok("PUT /v1/accounts/" + ada + "/password", SAME_PASSWORD);
+    tenant.ok("POST /v1/accounts/" + ada + "/app-passwords", "{'name':'Phone'}");
+
+    outside.awaitMessages("was changed or reset", 1);
+    assertThat(log(ada).notices())
+        .filteredOn(notice -> notice.kind() == Kind.APP_PASSWORD_ADDED)
+        .singleElement()
+        .matches(notice -> notice.recoveryAddress().isEmpty());
   }
 
   @Test

@@ -201,7 +201,7 @@ class PasswordRecoveryTest {
     tenant.ok(settings, "{'settings':{'password-recovery':'on'}}");
     assertThat(tenant.ok("POST /v1/accounts/" + ada + "/secure", "{}").toString())
         .contains("removed the recovery address " + second.address());
-    second.awaitMessages("no longer has a recovery address", 1);
+    second.awaitMessages("was changed or reset", 1);
   }
 
   @Test

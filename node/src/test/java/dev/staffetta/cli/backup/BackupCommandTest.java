@@ -423,6 +423,7 @@ class BackupCommandTest {
     Path script =
         Files.writeString(directory.resolve("copy.sieve"), "redirect \"amy@remote.example\";");
     live("account", "sieve", "put", amy, "copy", script, "--activate").succeeded();
+    List<String> saved = mail(node, amy, "INBOX");
     Path backups = directory.resolve("locked");
     create(backups).succeeded();
     live("account", "remove", amy).succeeded();
@@ -443,7 +444,7 @@ class BackupCommandTest {
         .matches(kept -> !kept.isActive());
     live("account", "resume", amy).succeeded();
     TestNode.await(node.directory().setPassword(account, TestNode.PASSWORD));
-    assertThat(mail(node, amy, "INBOX")).hasSize(1);
+    assertThat(mail(node, amy, "INBOX")).containsAll(saved);
   }
 
   @Test

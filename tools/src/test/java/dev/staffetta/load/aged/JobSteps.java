@@ -48,6 +48,7 @@ record JobSteps(
                 path("backup"),
                 "--key-file",
                 path("backup.key"),
+                "--with-access",
                 "--account",
                 account.address());
             verify(account, node);
