@@ -31,7 +31,8 @@ enum Action {
   GRANT_ROLE(AccountActions::grantRole, 3, "addAdministrator"),
   REVOKE_ROLE(AccountActions::revokeRole, 1, "removeAdministrator"),
   LIMIT(AccountActions::limit, 1),
-  RECEIVE(MailActions::receive, 4),
+  RECEIVE((world, step) -> MailActions.receive(world, step, false), 3),
+  RECEIVE_BLOCKED_FILE((world, step) -> MailActions.receive(world, step, true), 2),
   SUBMIT(MailActions::submit, 1),
   PASS_MAIL_ON(MailActions::passMailOn, 2, "setForward", "putScript", "activateScript"),
   SHARE_FOLDER(MailActions::shareFolder, 1),
@@ -45,7 +46,7 @@ enum Action {
     void run(World world, Step step) throws IOException;
   }
 
-  @SuppressWarnings("ImmutableEnumChecker") // Refers to a static method.
+  @SuppressWarnings("ImmutableEnumChecker") // It has no state.
   final Effect effect;
 
   final int weight;

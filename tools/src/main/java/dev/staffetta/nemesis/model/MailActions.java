@@ -25,12 +25,12 @@ final class MailActions {
 
   private MailActions() {}
 
-  /** Inbound mail for the account or the list, sometimes with a blocked file. */
-  static void receive(World world, Step step) throws IOException {
+  /** Inbound mail for the account or the list. */
+  static void receive(World world, Step step, boolean hasBlockedFile) throws IOException {
     boolean isForList = step.variant() % 3 == 0;
     List<User> owners = isForList ? world.users : List.of(world.user(step));
     Optional<String> attachment =
-        Optional.of(world.unique("program")).filter(any -> step.variant() >= 8);
+        Optional.of(world.unique("program")).filter(any -> hasBlockedFile);
     MarkedMessage message = MarkedMessage.of(world, world.unique("subject"), attachment, owners);
     String to = isForList ? world.list : owners.get(0).address;
     String parts =
