@@ -561,6 +561,7 @@ final class TidyingImportTest {
             files.resolve("backup"),
             "--key-file",
             files.resolve("key"),
+            "--with-access",
             "--account",
             user);
     return CommandRun.of(node, Stream.concat(command, Stream.of(options)).toArray());

@@ -166,7 +166,14 @@ class RestoreToPointTest {
     List<String> before = mail(node, BOB, "INBOX");
     live("account", "remove", BOB, "--yes").succeeded();
 
-    restore("--domain", "example.org", "--at", beforeDeletion, "--data", sites.primaryData())
+    restore(
+            "--domain",
+            "example.org",
+            "--with-access",
+            "--at",
+            beforeDeletion,
+            "--data",
+            sites.primaryData())
         .succeeded();
 
     assertThat(mail(node, BOB, "INBOX")).isEqualTo(before);
