@@ -259,15 +259,12 @@ record AccountPlanner(
                                   () ->
                                       suspensions
                                           .of(found)
-                                          .thenCombine(
-                                              ports.isOffboarded().apply(found),
-                                              (before, isOffboarded) ->
-                                                  differs(before, wanted.value())
-                                                      && !(isOffboarded
-                                                          && wanted.value().isEmpty()
-                                                          && before
-                                                              .filter(Suspension::forwardsMail)
-                                                              .isPresent()))))
+                                          .thenApply(before -> differs(before, wanted.value()))))
+                      .map(
+                          needed ->
+                              wanted.value().isPresent()
+                                  ? needed
+                                  : needed.unless(() -> ports.isLeaver(account.address())))
                       .orElse(step));
             });
   }

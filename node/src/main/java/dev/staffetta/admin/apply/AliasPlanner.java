@@ -30,14 +30,16 @@ final class AliasPlanner {
   private static final int MAX_DEPTH = 9;
 
   private final DesiredState desired;
+  private final ApplyPorts ports;
   private final Directory directory;
   private final Problems problems;
   private final Consumer<Step> steps;
   private final Map<MailAddress, Integer> depthByAlias = new HashMap<>();
 
-  AliasPlanner(DesiredState desired, Directory directory, Problems problems, Consumer<Step> steps) {
+  AliasPlanner(DesiredState desired, ApplyPorts ports, Problems problems, Consumer<Step> steps) {
     this.desired = desired;
-    this.directory = directory;
+    this.ports = ports;
+    this.directory = ports.directory();
     this.problems = problems;
     this.steps = steps;
   }
@@ -143,9 +145,10 @@ final class AliasPlanner {
           any ->
               steps.accept(
                   Step.of(
-                      Phase.FORWARDS_AND_SUSPENSIONS,
-                      new Change(line, "remove", "forward", owner.address(), ""),
-                      () -> ignoreNonexistent(directory.removeForward(owner)))));
+                          Phase.FORWARDS_AND_SUSPENSIONS,
+                          new Change(line, "remove", "forward", owner.address(), ""),
+                          () -> ignoreNonexistent(directory.removeForward(owner)))
+                      .unless(() -> ports.isLeaver(account.address()))));
     } else if (before
         .filter(
             found -> isSame(found.targets(), targets) && found.keepsCopy() == account.keepsCopy())
@@ -159,9 +162,10 @@ final class AliasPlanner {
               describe(targets) + (account.keepsCopy() ? ", keeping a copy" : ""));
       steps.accept(
           Step.of(
-              Phase.FORWARDS_AND_SUSPENSIONS,
-              change,
-              () -> directory.forward(new Aliases.Forward(owner, targets, account.keepsCopy()))));
+                  Phase.FORWARDS_AND_SUSPENSIONS,
+                  change,
+                  () -> directory.forward(new Aliases.Forward(owner, targets, account.keepsCopy())))
+              .unless(() -> ports.isLeaver(account.address())));
     }
   }
 

@@ -1,7 +1,10 @@
 package dev.staffetta.admin.apply;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.domain.plan.Plans;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.DeclaredPasswords;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
@@ -9,6 +12,7 @@ import dev.staffetta.ports.DisplayNames;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.Identities;
 import dev.staffetta.ports.Sharing;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -28,4 +32,14 @@ public record ApplyPorts(
     Sharing sharing,
     DisplayNames names,
     Function<AccountId, CompletionStage<Void>> removeAccount,
-    Function<AccountId, CompletionStage<Boolean>> isOffboarded) {}
+    Function<AccountId, CompletionStage<Boolean>> isOffboarded) {
+  /** Whether an account is offboarded now. A file that nobody has updated must not undo that. */
+  CompletionStage<Boolean> isLeaver(MailAddress address) {
+    return directory
+        .findAccount(address)
+        .thenCompose(found -> Stages.filter(found.stream().toList(), isOffboarded::apply))
+        .thenCompose(found -> Stages.map(found, identities.suspensions()::of))
+        .thenApply(
+            all -> all.stream().flatMap(Optional::stream).anyMatch(Suspension::forwardsMail));
+  }
+}

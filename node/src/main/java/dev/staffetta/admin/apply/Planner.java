@@ -55,7 +55,7 @@ public final class Planner {
     PlanTable plans =
         new PlanTablePlanner(ports.plans(), problems, steps::add).plan(desired, currentPlans);
     AccountPlanner accounts = new AccountPlanner(desired, ports, problems, steps::add);
-    AliasPlanner aliases = new AliasPlanner(desired, ports.directory(), problems, steps::add);
+    AliasPlanner aliases = new AliasPlanner(desired, ports, problems, steps::add);
     SharePlanner shares = new SharePlanner(desired, ports, problems, steps::add);
     for (Domain domain : desired.declared().domains().values()) {
       if (domain.isAbsent()) {

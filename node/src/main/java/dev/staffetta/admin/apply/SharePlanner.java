@@ -54,7 +54,8 @@ record SharePlanner(
                 Step.Phase.SHARES,
                 change,
                 () -> ports.directory().requireAccount(owner).thenCompose(id -> apply(id, wanted)))
-            .onlyIf(() -> differs(owner, wanted)));
+            .onlyIf(() -> differs(owner, wanted))
+            .unless(() -> ports.isLeaver(owner)));
   }
 
   private CompletionStage<Boolean> differs(MailAddress owner, Map<MailAddress, TeamGrant> wanted) {

@@ -66,6 +66,19 @@ public record Step(
     return new Step(phase, rank, change, condition, action);
   }
 
+  /** Adds a condition to those that the step has. */
+  Step unless(Supplier<CompletionStage<Boolean>> isBarred) {
+    return onlyIf(
+        () ->
+            isNeeded
+                .get()
+                .thenCompose(
+                    needed ->
+                        needed
+                            ? isBarred.get().thenApply(barred -> !barred)
+                            : CompletableFuture.completedStage(false)));
+  }
+
   Step withRank(int newRank) {
     return new Step(phase, newRank, change, isNeeded, action);
   }

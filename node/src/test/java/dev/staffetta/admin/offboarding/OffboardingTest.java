@@ -79,6 +79,18 @@ class OffboardingTest {
   }
 
   @Test
+  void anUnchangedFileDoesNotUndoAnOffboarding() {
+    createTeam("declared.example");
+    String file =
+        "{'domains':{'%s':{'accounts':{'ben':{'forward':['home@remote.example'],'shared-with':[],'suspended':false}}}}}"
+            .formatted(domain);
+    NODE.root().ok("POST /v1/apply", file);
+    offboard("{'successor':'" + at("sara") + "'}");
+
+    assertThat(NODE.root().ok("POST /v1/apply", file).path("changes")).isEmpty();
+  }
+
+  @Test
   void accessEndsAndMailAndAliasesPassToTheSuccessorAlsoAfterTheRemoval() throws Exception {
     createTeam("leaving.example");
     String ben = at("ben");
