@@ -251,6 +251,7 @@ public final class OidcSingleSignOn implements SingleSignOn {
     return switch (predecessor) {
       case NOBODY_OR_SAME_USER -> CompletableFuture.completedStage(null);
       case REFUSED_USER -> endSessions.apply(account);
+      case PERHAPS_OTHER_USER -> removeCredentials(account);
       case OTHER_USER -> {
         log.info(
             "{} is now another user at the provider; ending all access of the former one", account);

@@ -13,6 +13,7 @@ import org.apache.pekko.util.ByteString;
 /**
  * An account's link to a user at a provider.
  *
+ * @param clientId for which the provider has named the subject; empty if that was not stored
  * @param refreshToken encrypted; empty: the provider issued none, or has revoked it
  * @param session the credential id of the last browser login
  * @param confirmed when the provider last said that the user is enabled
@@ -22,6 +23,7 @@ import org.apache.pekko.util.ByteString;
  */
 record AccountLink(
     String issuer,
+    Optional<String> clientId,
     String subject,
     Optional<String> refreshToken,
     String session,
@@ -55,6 +57,7 @@ record AccountLink(
             json ->
                 new AccountLink(
                     json.path("issuer").asText(),
+                    OidcJson.text(json, "clientId"),
                     json.path("subject").asText(),
                     OidcJson.text(json, "refreshToken"),
                     json.path("session").asText(),
@@ -78,6 +81,7 @@ record AccountLink(
             .put("confirmed", confirmed.toEpochMilli())
             .put("nextAttempt", nextAttempt.toEpochMilli())
             .put("refused", isRefused);
+    clientId.ifPresent(id -> json.put("clientId", id));
     inconclusiveSince.ifPresent(time -> json.put("inconclusiveSince", time.toEpochMilli()));
     return ByteString.fromString(json.toString());
   }
@@ -108,6 +112,7 @@ record AccountLink(
   AccountLink withNextAttempt(Instant time) {
     return new AccountLink(
         issuer,
+        clientId,
         subject,
         refreshToken,
         session,
@@ -121,6 +126,7 @@ record AccountLink(
   AccountLink confirmedAt(Instant now, String nextToken) {
     return new AccountLink(
         issuer,
+        clientId,
         subject,
         Optional.of(nextToken),
         session,
@@ -136,12 +142,22 @@ record AccountLink(
         refreshToken.filter(
             any -> !isFinal && !isOlderThan(confirmed, REFUSED_TOKEN_RETENTION, now));
     return new AccountLink(
-        issuer, subject, kept, "", loggedIn, confirmed, nextAttempt, true, Optional.empty());
+        issuer,
+        clientId,
+        subject,
+        kept,
+        "",
+        loggedIn,
+        confirmed,
+        nextAttempt,
+        true,
+        Optional.empty());
   }
 
   AccountLink inconclusiveAt(Instant now) {
     return new AccountLink(
         issuer,
+        clientId,
         subject,
         refreshToken,
         session,

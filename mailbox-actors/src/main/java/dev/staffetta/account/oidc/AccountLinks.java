@@ -64,6 +64,8 @@ public final class AccountLinks {
   public enum Predecessor {
     NOBODY_OR_SAME_USER,
     REFUSED_USER,
+    /** The domain has another client now, for which some providers name all users anew. */
+    PERHAPS_OTHER_USER,
     OTHER_USER
   }
 
@@ -152,7 +154,12 @@ public final class AccountLinks {
                           link.issuer().equals(provider.issuer())
                               && !link.subject().equals(login.subject()))
                   .isPresent()) {
-                return Predecessor.OTHER_USER;
+                return found
+                        .flatMap(AccountLink::clientId)
+                        .map(provider.clientId()::equals)
+                        .orElse(true)
+                    ? Predecessor.OTHER_USER
+                    : Predecessor.PERHAPS_OTHER_USER;
               }
               return found.filter(link -> link.isRefusedBy(provider, clock.instant())).isPresent()
                   ? Predecessor.REFUSED_USER
@@ -195,6 +202,7 @@ public final class AccountLinks {
           AccountLink link =
               new AccountLink(
                   provider.issuer(),
+                  Optional.of(provider.clientId()),
                   login.subject(),
                   token,
                   session,

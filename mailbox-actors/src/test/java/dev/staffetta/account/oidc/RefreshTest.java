@@ -25,7 +25,16 @@ class RefreshTest {
           .orElseThrow();
   private static final AccountLink LINK =
       new AccountLink(
-          ISSUER, "1", Optional.of("token"), "", NOW, NOW, NOW, false, Optional.empty());
+          ISSUER,
+          Optional.of("mail"),
+          "1",
+          Optional.of("token"),
+          "",
+          NOW,
+          NOW,
+          NOW,
+          false,
+          Optional.empty());
 
   @ParameterizedTest
   @CsvSource({
