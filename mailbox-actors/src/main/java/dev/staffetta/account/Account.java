@@ -22,7 +22,9 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.sharding.CommandBatch;
 import dev.staffetta.sharding.EntityCommand;
 import dev.staffetta.sharding.EntityReply;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.ResidentEntities;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import dev.staffetta.sharding.StoredEntity;
 import java.time.Clock;
 import java.time.Duration;
@@ -125,7 +127,12 @@ public final class Account
 
   @Override
   protected AccountContext decisionContext(long lastChange) {
-    return new AccountContext(clock.instant(), settings, lastChange, recoveryEpoch);
+    return new AccountContext(
+        clock.instant(),
+        settings,
+        lastChange,
+        recoveryEpoch,
+        () -> new RollingUpgradeGate(context.getSystem()).isOpen(Feature.HOLDER_EPOCHS));
   }
 
   @Override

@@ -116,7 +116,10 @@ final class AccountDecisions {
     if (!isSamePassword) {
       changes.add(
           new AccountChange.LoginsChanged(
-              command.isHandover() ? newLogins.afterHandover(context.now()) : newLogins, true));
+              command.isHandover() && context.storesHolders().getAsBoolean()
+                  ? newLogins.afterHandover(context.now())
+                  : newLogins,
+              true));
     }
     return CommandDecision.answer(Done.getInstance(), changes);
   }

@@ -60,7 +60,8 @@ public final class BulkAccountCreator {
     ContentId operation = ContentId.random();
     Create create = new Create(operation, hash.toString(), quota, system.ignoreRef());
     AccountContext context =
-        new AccountContext(clock.instant(), settings, 0, store.recoveryEpoch(account.key()));
+        new AccountContext(
+            clock.instant(), settings, 0, store.recoveryEpoch(account.key()), () -> false);
     return eventWriter
         .write(
             Account.persistenceId(account),

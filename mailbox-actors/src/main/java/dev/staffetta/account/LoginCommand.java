@@ -393,10 +393,10 @@ public sealed interface LoginCommand<R>
           logins.secondFactor().filter(TotpEnrollment::isOn).or(saved::secondFactor),
           logins.last(),
           logins.elsewhere().or(saved::elsewhere),
-          logins.passwordChanges(),
+          Math.max(logins.passwordChanges(), saved.passwordChanges()),
           Math.max(logins.securityEpoch(), saved.securityEpoch()),
           logins.passkeys().or(saved::passkeys),
-          logins.laterHolder());
+          logins.laterHolder().or(saved::laterHolder));
     }
 
     /** Omits the secrets. */

@@ -124,7 +124,7 @@ public record ArchivePlanner(
         .orElseGet(() -> CompletableFuture.completedStage(archive));
   }
 
-  /** An owner who is unavailable must not hold up the others. */
+  /** An owner who is unavailable holds up the message only if no other allows the copy. */
   private CompletionStage<Boolean> mayCopyAny(List<AccountId> owners, MailAddress reader) {
     CompletionStage<Boolean> first = protectedAccounts.mayCopy(owners.get(0), reader);
     return owners.size() == 1
@@ -132,10 +132,8 @@ public record ArchivePlanner(
         : first
             .exceptionally(unavailable -> false)
             .thenCompose(
-                mayCopy ->
-                    mayCopy
-                        ? CompletableFuture.completedStage(true)
-                        : mayCopyAny(owners.subList(1, owners.size()), reader));
+                mayCopy -> mayCopy ? first : mayCopyAny(owners.subList(1, owners.size()), reader))
+            .thenCompose(mayCopy -> mayCopy ? CompletableFuture.completedStage(true) : first);
   }
 
   /** The domains that send the message on this path, as their names are written. */

@@ -43,7 +43,13 @@ public record AccountInspector(MailSystem mail) {
 
   /** Safe to repeat. */
   public CompletionStage<List<AccountFinding>> revokeAll(AccountId account) {
-    return Stages.flatMap(List.of(stopCopies(account), revokeAccess(account)), found -> found);
+    return Stages.flatMap(
+        List.of(
+            stopCopies(account),
+            runPolicies(account),
+            orUnchecked("its shares", endShares(account)),
+            inOtherAccounts(account)),
+        found -> found);
   }
 
   /** Turns off what passes the account's mail on. */
@@ -59,25 +65,32 @@ public record AccountInspector(MailSystem mail) {
    */
   public CompletionStage<List<AccountFinding>> revokeAccess(AccountId account) {
     return Stages.flatMap(
-        List.of(
-            Stages.flatMap(AccountDataTypes.all(), type -> runPolicy(type, account)),
-            endShares(account),
-            inOtherAccounts(account)),
+        List.of(runPolicies(account), endShares(account), inOtherAccounts(account)),
         found -> found);
   }
 
   /** An outage of another account's partition must not withhold the new password. */
+  public static CompletionStage<List<AccountFinding>> orUnchecked(
+      String what, CompletionStage<List<AccountFinding>> step) {
+    return step.exceptionally(
+        failure ->
+            findings(
+                "unchecked",
+                Stream.of(
+                    "%s: %s; secure the account again"
+                        .formatted(what, Refusal.of(failure).getMessage()))));
+  }
+
+  private CompletionStage<List<AccountFinding>> runPolicies(AccountId account) {
+    return Stages.flatMap(AccountDataTypes.all(), type -> runPolicy(type, account));
+  }
+
   private CompletionStage<List<AccountFinding>> inOtherAccounts(AccountId account) {
-    return mail.sharing()
-        .grantsTo(account)
-        .thenCompose(all -> Stages.flatMap(all, this::inOtherAccount))
-        .exceptionally(
-            failure ->
-                findings(
-                    "unchecked",
-                    Stream.of(
-                        "the accounts that share with this one: %s; secure the account again"
-                            .formatted(Refusal.of(failure).getMessage()))));
+    return orUnchecked(
+        "the accounts that share with this one",
+        mail.sharing()
+            .grantsTo(account)
+            .thenCompose(all -> Stages.flatMap(all, this::inOtherAccount)));
   }
 
   private CompletionStage<List<AccountFinding>> inOtherAccount(Access held) {

@@ -42,7 +42,7 @@ class FolderDecisionsTest {
   }
 
   private AccountContext context() {
-    return new AccountContext(Instant.ofEpochSecond(NOW), settings, 2, 0);
+    return new AccountContext(Instant.ofEpochSecond(NOW), settings, 2, 0, () -> true);
   }
 
   private <R> Optional<R> run(CommandDecision<AccountChange, R> decision) {

@@ -85,6 +85,17 @@ public record AccountAuthorities(
                             session -> session.isOf(credential) && LoginPolicy.isVouched(session)));
   }
 
+  /** Whether the account's present password was set by a handover. */
+  public CompletionStage<Boolean> wasJustHandedOver(AccountId account) {
+    return credentials
+        .of(account)
+        .thenApply(Credentials::logins)
+        .thenApply(
+            logins ->
+                !logins.holder().hadPassword(logins.passwordChanges() - 1)
+                    && logins.passwordChanges() > 0);
+  }
+
   private CompletionStage<Status> check(Authority authority, AccountId account) {
     return credentials
         .find(account)

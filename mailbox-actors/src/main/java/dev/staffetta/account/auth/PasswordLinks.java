@@ -11,8 +11,10 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Accounts;
 import dev.staffetta.ports.Authorities;
 import dev.staffetta.ports.Directory;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataStore.Change;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Instant;
@@ -185,12 +187,10 @@ public final class PasswordLinks {
   /** A failure puts the link back. If the password has changed after all, that ends it. */
   private CompletionStage<Void> setPassword(Verified verified, String password) {
     OptionalLong epoch = OptionalLong.of(verified.link().user().securityEpoch());
-    return credentials
-        .of(verified.account())
+    return isFirstUse(verified.account())
         .thenCompose(
-            current ->
-                // What was prepared for an account's first user is theirs.
-                current.logins().passwordChanges() == 0 && current.logins().last().isEmpty()
+            isFirstUse ->
+                isFirstUse
                     ? directory.setPassword(verified.account(), password, epoch)
                     : directory.handOver(verified.account(), password, epoch))
         .exceptionallyCompose(
@@ -203,6 +203,18 @@ public final class PasswordLinks {
                             PasswordLink.codecOf(verified.account()),
                             newer -> newer.or(() -> Optional.of(verified.link())))
                         .thenCompose(restored -> CompletableFuture.failedStage(failure)));
+  }
+
+  /** What was prepared for an account's first user is theirs, unless it would open a role. */
+  private CompletionStage<Boolean> isFirstUse(AccountId account) {
+    return credentials
+        .of(account)
+        .thenCombine(
+            accountData.read(account, AccountDataCodec.bytes(AccountDataTypes.ADMINISTRATOR)),
+            (current, roles) ->
+                current.logins().passwordChanges() == 0
+                    && current.logins().last().isEmpty()
+                    && roles.isEmpty());
   }
 
   private CompletionStage<Verified> verify(String text) {

@@ -200,7 +200,7 @@ public final class AccessControl implements AdminRights {
                                         caller -> domains.stream().allMatch(caller::administers))));
   }
 
-  /** The roles that an account could have granted, because their grantor was not stored. */
+  /** The roles that an account could have granted, because their grantor is not known. */
   public CompletionStage<List<String>> suspectRoles(AccountId account) {
     return resolver
         .rolesOf(account)
@@ -218,8 +218,7 @@ public final class AccessControl implements AdminRights {
                                             .filter(
                                                 other ->
                                                     other.grant().grantor().isEmpty()
-                                                        && other.grant().sinceMillis()
-                                                            > role.sinceMillis())
+                                                        && !other.account().equals(account))
                                             .toList(),
                                         other -> directory.withCurrentAddress(other.account())))
                             .thenApply(
@@ -234,8 +233,8 @@ public final class AccessControl implements AdminRights {
   }
 
   /**
-   * Call it before a caller ends an account's roles, so that they keep their own if that account
-   * granted them.
+   * Call it before a caller ends an account's roles, so that they keep those of their own that
+   * depend on it. These then have no known grantor.
    */
   public CompletionStage<Void> inheritRoles(
       Caller caller, AccountId account, Predicate<String> isLost) {
@@ -243,13 +242,33 @@ public final class AccessControl implements AdminRights {
         .thenCompose(
             heir ->
                 heir.kind() == Caller.Kind.ACCOUNT
-                    ? administrators.inherit(AccountId.ofKey(heir.id()), account, isLost)
+                    ? inheritRoles(AccountId.ofKey(heir.id()), account, isLost)
                     : Stages.done());
+  }
+
+  private CompletionStage<Void> inheritRoles(
+      AccountId heir, AccountId from, Predicate<String> isLost) {
+    return resolver
+        .rolesOf(heir)
+        .thenCompose(
+            roles ->
+                Stages.filter(
+                    roles.stream().filter(role -> isLost.test(role.tenancy().domain())).toList(),
+                    role -> resolver.dependsOn(role, from)))
+        .thenCompose(
+            roles ->
+                Stages.each(
+                    roles,
+                    role -> administrators.replace(heir, role, role.from(Optional.empty()))));
   }
 
   /** Records the handover by an administrator's link. Never fails: the password has been set. */
   public CompletionStage<Void> afterPasswordLink(PasswordLink link, AccountId account) {
-    return issuerOf(link.issuer(), link.created().toEpochMilli())
+    return accounts
+        .wasJustHandedOver(account)
+        .thenCompose(
+            isHandover ->
+                isHandover ? issuerOf(link.issuer(), link.created().toEpochMilli()) : NO_CALLER)
         .thenCompose(
             issuer ->
                 Stages.each(

@@ -115,17 +115,39 @@ public final class AdministratorRoutes implements Routes {
     Authority grantor = request.caller().asGrantor();
     // A role that has ended begins anew, so that the tokens issued under it stay ended.
     return control
-        .administeredBy(account)
+        .resolver
+        .rolesOf(account)
         .thenCompose(
-            domains ->
-                domains.contains(request.domain())
-                    ? CompletableFuture.completedStage(false)
-                    : control.administrators.revoke(account, Optional.of(request.domain())))
+            roles ->
+                roles.stream()
+                    .filter(role -> role.tenancy().domain().equals(request.domain()))
+                    .findAny()
+                    .map(role -> moveFromToken(account, role, grantor))
+                    .orElseGet(
+                        () ->
+                            control
+                                .administrators
+                                .revoke(account, Optional.of(request.domain()))
+                                .thenAccept(hadRole -> {})))
         .thenCompose(cleared -> control.tenancies.findOrBegin(request.domain()))
         .thenCompose(
             tenancy ->
                 control.administrators.grant(
                     account, tenancy, request.caller().expires(), grantor));
+  }
+
+  /** Lets a tenant replace a token. The new grantor's own access must be older than the role. */
+  private CompletionStage<Void> moveFromToken(AccountId account, Grant role, Authority grantor) {
+    AccessControl control = access.get();
+    Grant moved = role.from(Optional.of(grantor));
+    return role.grantor().filter(old -> old.kind() == Authority.Kind.ADMIN_TOKEN).isEmpty()
+        ? Stages.done()
+        : control
+            .resolver
+            .hasGrantor(moved)
+            .thenCompose(
+                isValid ->
+                    isValid ? control.administrators.replace(account, role, moved) : Stages.done());
   }
 
   private CompletionStage<Void> remove(AdminRequest request) {

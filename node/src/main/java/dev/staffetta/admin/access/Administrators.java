@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
@@ -57,13 +56,17 @@ final class Administrators {
    *
    * @param expiresMillis inherited from the caller who granted it
    * @param grantor with whose own access it ends; the file token's for any operator, and empty if
-   *     it was not stored
+   *     it is not known
    */
   record Grant(
       Tenancy tenancy,
       long sinceMillis,
       Optional<Long> expiresMillis,
-      Optional<Authority> grantor) {}
+      Optional<Authority> grantor) {
+    Grant from(Optional<Authority> otherGrantor) {
+      return new Grant(tenancy, sinceMillis, expiresMillis, otherGrantor);
+    }
+  }
 
   /** The stored JSON format. */
   record Stored(List<Grant> grants) {}
@@ -118,38 +121,11 @@ final class Administrators {
         .thenAccept(before -> {});
   }
 
-  /**
-   * Lets those grants of an heir that come from an account depend on that account's own grantors.
-   */
-  CompletionStage<Void> inherit(AccountId heir, AccountId from, Predicate<String> isLost) {
-    return grantsOf(from)
-        .thenCompose(
-            lost ->
-                change(
-                    heir,
-                    grants ->
-                        grants.stream()
-                            .map(
-                                grant ->
-                                    lost.stream()
-                                        .filter(
-                                            earlier ->
-                                                earlier.tenancy().equals(grant.tenancy())
-                                                    && isLost.test(grant.tenancy().domain())
-                                                    && grant
-                                                        .grantor()
-                                                        .flatMap(Authority::account)
-                                                        .equals(Optional.of(from)))
-                                        .map(
-                                            earlier ->
-                                                new Grant(
-                                                    grant.tenancy(),
-                                                    grant.sinceMillis(),
-                                                    grant.expiresMillis(),
-                                                    earlier.grantor()))
-                                        .findAny()
-                                        .orElse(grant))
-                            .toList()))
+  /** Changes a grant, unless it has been changed meanwhile. */
+  CompletionStage<Void> replace(AccountId account, Grant old, Grant changed) {
+    return change(
+            account,
+            grants -> grants.stream().map(grant -> grant.equals(old) ? changed : grant).toList())
         .thenAccept(before -> {});
   }
 

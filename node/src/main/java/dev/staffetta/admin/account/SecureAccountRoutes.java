@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The admin API routes that lock an intruder out of an account. */
 public final class SecureAccountRoutes implements Routes {
@@ -130,25 +131,24 @@ public final class SecureAccountRoutes implements Routes {
             migrations
                 .describe(account)
                 .thenApply(found -> AccountInspector.findings("migration", found.stream())),
-            service(AccessControl.class)
-                .administeredBy(account)
-                .thenApply(
-                    all ->
-                        AccountInspector.findings(
-                            "administrator",
-                            all.stream()
-                                .map(
-                                    domain ->
-                                        "of " + domain + "; check the audit log for changes"))),
-            service(AccessControl.class)
-                .suspectRoles(account)
-                .thenApply(
-                    all ->
-                        AccountInspector.findings(
-                            "administrator",
-                            all.stream()
-                                .map(role -> role + ", perhaps by a grant of this account")))),
+            AccountInspector.orUnchecked("its roles", roles(account))),
         found -> found);
+  }
+
+  private CompletionStage<List<AccountFinding>> roles(AccountId account) {
+    AccessControl access = service(AccessControl.class);
+    return access
+        .administeredBy(account)
+        .thenCombine(
+            access.suspectRoles(account),
+            (own, suspect) ->
+                AccountInspector.findings(
+                    "administrator",
+                    Stream.concat(
+                        own.stream()
+                            .map(domain -> "of " + domain + "; check the audit log for changes"),
+                        suspect.stream()
+                            .map(role -> role + ", perhaps by a grant of this account"))));
   }
 
   private CompletionStage<Void> clearIdentityRecipients(AdminRequest request) {

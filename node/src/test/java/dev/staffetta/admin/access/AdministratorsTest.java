@@ -197,6 +197,36 @@ class AdministratorsTest {
   }
 
   @Test
+  void aRoleEndsWithTheTokenThatHasLastAddedIt() {
+    ApiClient tenant = NODE.tenant("rotated.example", "boss");
+    tenant.issue("{'name':'old'}").ok("PUT " + grant("rotated.example"));
+    tenant.issue("{'name':'new'}").ok("PUT " + grant("rotated.example"));
+    ApiClient session = NODE.logIn("boss@rotated.example");
+
+    tenant.ok("DELETE /v1/tokens/old");
+    session.ok(WHO);
+    tenant.ok("DELETE /v1/tokens/new");
+    assertThat(session.status(WHO)).isEqualTo(401);
+  }
+
+  @Test
+  void whoeverRemovesTheirGrantorKeepsTheirRoleButIsListedWhenThatOneIsSecured() {
+    String domain = "heirs.example";
+    ApiClient tenant = NODE.tenant(domain, "boss", "heir");
+    tenant.ok("PUT " + grant(domain));
+    NODE.logIn("boss@" + domain)
+        .issue("{'name':'script'}")
+        .ok("PUT " + grant(domain).replace("boss", "heir"));
+    ApiClient heir = NODE.logIn("heir@" + domain);
+
+    heir.ok("DELETE " + grant(domain));
+    heir.ok("PUT " + grant(domain));
+
+    assertThat(tenant.ok("POST /v1/accounts/boss@" + domain + "/secure", "{}").toString())
+        .contains("heir@" + domain + " administers");
+  }
+
+  @Test
   void anAdministratorGrantExpiresWithTheTokenThatMadeIt() {
     ApiClient expiring = NODE.tenant("term.example", "boss").issue("{'name':'day','expires':'1d'}");
 

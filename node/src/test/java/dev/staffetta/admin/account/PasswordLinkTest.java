@@ -87,6 +87,28 @@ class PasswordLinkTest {
     assertThat(redeem(link(tenant, "eve@gone.example"), CHOSEN)).isEqualTo(403);
   }
 
+  @Test
+  void aFirstLinkKeepsWhatWasPreparedUnlessTheAccountHasARole() {
+    ApiClient tenant = NODE.tenant("prepared.example");
+    NODE.tenant("wider.example");
+    for (String user : List.of("ada", "bob")) {
+      tenant.ok("PUT /v1/accounts/" + user + "@prepared.example", "{'invite':true}");
+      tenant.ok(
+          "POST /v1/accounts/" + user + "@prepared.example/app-passwords", "{'name':'Phone'}");
+    }
+    String roles = "/v1/domains/wider.example/administrators";
+    NODE.root().ok("PUT " + roles + "/bob@prepared.example");
+
+    assertThat(redeem(link(NODE.root(), "ada@prepared.example"), CHOSEN)).isEqualTo(204);
+    assertThat(redeem(link(NODE.root(), "bob@prepared.example"), CHOSEN)).isEqualTo(204);
+    NODE.root().ok("PUT " + roles + "/ada@prepared.example");
+
+    assertThat(NODE.root().ok("GET /v1/accounts/ada@prepared.example/app-passwords")).hasSize(1);
+    assertThat(NODE.root().ok("GET /v1/accounts/bob@prepared.example/app-passwords")).isEmpty();
+    assertThat(NODE.root().ok("GET " + roles).findValuesAsText("state"))
+        .containsExactly("needs-password", "active");
+  }
+
   private static void assertEnds(String token, Runnable event) {
     page().ok("POST /password", "{'token':'" + token + "'}");
     event.run();

@@ -257,7 +257,7 @@ final class AccountActions {
     endRolesGrantedBy(world, user, any -> true);
   }
 
-  /** An administrator who ends the access of their own grantor takes that one's place. */
+  /** An administrator who ends the access of their own grantor keeps their role. */
   private static void inherit(Admin admin, User grantor, Predicate<Tenant> isLost) {
     admin
         .user()
@@ -266,9 +266,20 @@ final class AccountActions {
                 grantor.roles.forEach(
                     (tenant, earlier) -> {
                       if (isLost.test(tenant)) {
-                        heir.roles.replace(tenant, Optional.of(grantor), earlier);
+                        heir.roles.computeIfPresent(
+                            tenant,
+                            (any, own) -> dependsOn(own, tenant, grantor) ? Optional.empty() : own);
                       }
                     }));
+  }
+
+  private static boolean dependsOn(Optional<User> link, Tenant tenant, User grantor) {
+    return link.filter(
+            user ->
+                user == grantor
+                    || dependsOn(
+                        user.roles.getOrDefault(tenant, Optional.empty()), tenant, grantor))
+        .isPresent();
   }
 
   private static void endRolesGrantedBy(World world, User grantor, Predicate<Tenant> isLost) {
