@@ -326,7 +326,8 @@ final class AccountServices {
                 storage.accountData,
                 groupwareStore.deleted(),
                 retention,
-                erasures),
+                erasures,
+                quotas),
             node.upgradeGate().of(Feature.UNDELETE));
   }
 

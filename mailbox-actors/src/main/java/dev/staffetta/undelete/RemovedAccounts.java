@@ -4,6 +4,7 @@ import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.AccountRetention;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.account.AccountRegistrar;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
@@ -45,6 +46,7 @@ public final class RemovedAccounts {
   private final FolderExpiry folderExpiry;
   private final AccountSizes sizes;
   private final Erasures erasures;
+  private final DomainQuotas quotas;
 
   /**
    * A removed account, as shown in listings. The components are JSON fields.
@@ -90,7 +92,9 @@ public final class RemovedAccounts {
       DeletedMail deletedMail,
       FolderExpiry folderExpiry,
       AccountSizes sizes,
-      Erasures erasures) {
+      Erasures erasures,
+      DomainQuotas quotas) {
+    this.quotas = quotas;
     this.sizes = sizes;
     this.erasures = erasures;
     this.tables = removals.tables();
@@ -142,13 +146,23 @@ public final class RemovedAccounts {
 
   /** Restores a removed account with its mail, UIDs, credentials and settings. */
   public CompletionStage<Restored> restore(Restore request) {
+    return restore(request, false);
+  }
+
+  /** The same, on request even if its mail takes the domain over its storage limit. */
+  public CompletionStage<Restored> restore(Restore request, boolean ignoresStorageLimit) {
     return retentionPolicy
         .whenUpgraded(() -> removals.domainGeneration(request.address().domain()))
         .thenCompose(
             generation ->
                 restorable(request.address(), generation, request.isOperator())
                     .thenApply(all -> choose(request, all, generation))
-                    .thenCompose(removal -> beginRestore(removal, request.target()))
+                    .thenCompose(
+                        removal ->
+                            (ignoresStorageLimit
+                                    ? Stages.done()
+                                    : requireRoom(removal.account(), request.target()))
+                                .thenCompose(fits -> beginRestore(removal, request.target())))
                     .thenCompose(removal -> completeRestore(removal, generation)));
   }
 
@@ -325,6 +339,29 @@ public final class RemovedAccounts {
               .formatted(address, removal.retention().deletedAt()));
     }
     return removal;
+  }
+
+  /** An account that an interrupted restore has listed is already part of the domain's usage. */
+  private CompletionStage<Void> requireRoom(AccountId account, MailAddress target) {
+    return quotas
+        .quota(account)
+        .thenCombine(
+            domainListings.directory().findAccount(target),
+            (quota, listed) -> listed.isPresent() ? 0 : quota.used())
+        .thenCompose(
+            bytes ->
+                bytes == 0
+                    ? CompletableFuture.completedStage(true)
+                    : quotas.hasRoomInDomainWithoutWarning(target.domain(), bytes))
+        .thenAccept(
+            hasRoom -> {
+              if (!hasRoom) {
+                throw new Refusal(
+                    Refusal.Code.LIMIT,
+                    "the account's mail would take %s over its max-storage; free space, or have an operator raise the limit or add --ignore-quota"
+                        .formatted(target.domain()));
+              }
+            });
   }
 
   /**

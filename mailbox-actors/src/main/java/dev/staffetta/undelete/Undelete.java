@@ -4,6 +4,7 @@ import dev.staffetta.account.AccountRetention;
 import dev.staffetta.config.UndeleteSettings;
 import dev.staffetta.domain.ShardedDirectory;
 import dev.staffetta.journal.StoreExtension;
+import dev.staffetta.limits.DomainQuotas;
 import dev.staffetta.mailbox.ShardedMailboxes;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.FolderTree;
@@ -59,7 +60,8 @@ public final class Undelete {
       AccountDataStore accountData,
       DeletedObjects groupware,
       AccountRetention entities,
-      Erasures erasures) {}
+      Erasures erasures,
+      DomainQuotas quotas) {}
 
   /**
    * Wires the parts.
@@ -120,7 +122,8 @@ public final class Undelete {
             deletedMail,
             folderExpiry,
             new AccountSizes(dependencies.folders(), dependencies.mailboxes()),
-            dependencies.erasures());
+            dependencies.erasures(),
+            dependencies.quotas());
     this.taskRunner =
         new DueTaskRunner(
             system,

@@ -249,7 +249,8 @@ public final class UndeleteRoutes implements Routes {
                             body.removal(),
                             target,
                             selection,
-                            request.caller().isOperator())))
+                            request.caller().isOperator()),
+                        body.ignoreQuota().orElse(false)))
         .thenApply(
             restored ->
                 new UndeleteResponse(

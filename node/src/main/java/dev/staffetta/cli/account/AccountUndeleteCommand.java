@@ -77,7 +77,9 @@ final class AccountUndeleteCommand implements Callable<Integer> {
       description = "Include drafts that a newer version replaced.")
   private boolean includesReplacedDrafts;
 
-  @Option(names = "--ignore-quota", description = "Restore messages beyond the account's quota.")
+  @Option(
+      names = "--ignore-quota",
+      description = "Restore mail beyond the account's quota and the domain's max-storage.")
   private boolean ignoresQuota;
 
   @Option(

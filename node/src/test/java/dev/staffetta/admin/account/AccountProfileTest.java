@@ -129,6 +129,18 @@ class AccountProfileTest {
   }
 
   @Test
+  void aRemovedAccountThatExceedsTheDomainsStorageComesBackOnlyOnRequest() throws IOException {
+    NODE.tenant("stored.example", "big");
+    deliverTo("big@stored.example");
+    run("account", "remove", "big@stored.example");
+    run("domain", "set", "stored.example", "max-storage=10");
+
+    assertThat(CommandRun.of(NODE.node(), "account", "undelete", "big@stored.example").err())
+        .contains("max-storage");
+    run("account", "undelete", "big@stored.example", "--ignore-quota");
+  }
+
+  @Test
   void anImportCompletesAnAccountThatWasOnlyListed() throws Exception {
     NODE.tenant("listed.example");
     String address = "half@listed.example";
