@@ -4,7 +4,10 @@ import dev.staffetta.admin.audit.Auditor;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.async.Stages;
 import dev.staffetta.backup.shipping.Shipper;
+import dev.staffetta.config.Settings;
+import dev.staffetta.keyring.NodeKeys;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.standby.StandbyFounding;
 import dev.staffetta.standby.drill.DrillChecks;
 import dev.staffetta.standby.follow.Follower;
 import dev.staffetta.standby.operation.SiteOperations;
@@ -37,7 +40,8 @@ final class SiteOperationServices {
                                         "the mail system did not start; see the nodes' logs")),
                         node.store(),
                         node.listeners(),
-                        Materializer.matFromSystem(node.system())),
+                        Materializer.matFromSystem(node.system()),
+                        () -> lacksEncryption(node.settings())),
                 () -> services.supplier(Shipper.class).get().shipNow(),
                 timeout ->
                     node.mail().map(mail -> mail.finishDeliveries(timeout)).orElseGet(Stages::done),
@@ -46,5 +50,10 @@ final class SiteOperationServices {
     node.steps().addClosing("site operations", operations::close);
     services.bind(SiteOperations.class, operations);
     operations.start(node.meters());
+  }
+
+  private static boolean lacksEncryption(Settings settings) {
+    return !NodeKeys.isEncrypted(settings.node().dataDirectory().resolve(settings.node().name()))
+        && StandbyFounding.needsEncryption(settings);
   }
 }

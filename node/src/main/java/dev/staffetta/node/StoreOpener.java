@@ -152,6 +152,7 @@ final class StoreOpener {
   private Store foundStandby() throws NodeStartException {
     try {
       StandbyFounding founding = StandbyFounding.read(settings);
+      founding.requireEncryption(settings.encryption().hasMasterKey());
       new SiteStateFile(storeDirectory).write(founding.state());
       return found(founding.partitions(), founding.featureLevel());
     } catch (BackupException | IOException e) {

@@ -21,14 +21,49 @@ import java.util.Optional;
  * What a new standby takes from its primary's backups before it creates its store.
  *
  * @param partitions the number that the primary was created with; the follower repeats its splits
+ * @param needsEncryption whether the primary is encrypted at rest, and the settings allow no less
  */
-public record StandbyFounding(int partitions, int featureLevel, SiteState state) {
+public record StandbyFounding(
+    int partitions, int featureLevel, SiteState state, boolean needsEncryption) {
   /**
    * Reads the newest backup in the node's destination. Blocks.
    *
    * @throws BackupException with a message for the operator
    */
   public static StandbyFounding read(Settings settings) {
+    ClusterDescription primary = describePrimary(settings);
+    requireCompatible(settings.store(), primary);
+    SiteState state =
+        SiteState.INITIAL
+            .withRole(SiteRole.STANDBY)
+            .withTerm(primary.getSiteTerm())
+            .withOrigin(primary.getOrigin().isEmpty() ? primary.getName() : primary.getOrigin())
+            .succeeding(SiteState.INITIAL);
+    return new StandbyFounding(
+        Layouts.of(primary).initial(),
+        primary.getFinalizedLevel(),
+        state,
+        needsEncryption(settings, primary));
+  }
+
+  /** Throws a {@link BackupException} if the new standby would expose what its primary encrypts. */
+  public void requireEncryption(boolean hasMasterKey) {
+    if (needsEncryption && !hasMasterKey) {
+      throw new BackupException(
+          "the primary is encrypted at rest, so its standby needs a master key; add --master-key-file (encryption.master-key-file), or --unencrypted (standby.allow-unencrypted)");
+    }
+  }
+
+  /** Whether a standby must be encrypted, by its primary's newest backup. Blocks. */
+  public static boolean needsEncryption(Settings settings) {
+    return needsEncryption(settings, describePrimary(settings));
+  }
+
+  private static boolean needsEncryption(Settings settings, ClusterDescription primary) {
+    return primary.getIsEncrypted() && !settings.standby().allowsUnencrypted();
+  }
+
+  private static ClusterDescription describePrimary(Settings settings) {
     NodeDestination destination = NodeDestination.of(settings);
     try (ObjectStorage storage = destination.open()) {
       Repository repository = Repository.open(storage, destination.secret());
@@ -46,15 +81,7 @@ public record StandbyFounding(int partitions, int featureLevel, SiteState state)
                 + storage
                 + "; run 'staffetta backup create' on the primary");
       }
-      ClusterDescription primary = repository.restorableManifest(newest.get()).getCluster();
-      requireCompatible(settings.store(), primary);
-      SiteState state =
-          SiteState.INITIAL
-              .withRole(SiteRole.STANDBY)
-              .withTerm(primary.getSiteTerm())
-              .withOrigin(primary.getOrigin().isEmpty() ? primary.getName() : primary.getOrigin())
-              .succeeding(SiteState.INITIAL);
-      return new StandbyFounding(Layouts.of(primary).initial(), primary.getFinalizedLevel(), state);
+      return repository.restorableManifest(newest.get()).getCluster();
     }
   }
 

@@ -13,6 +13,7 @@ import dev.staffetta.client.SmtpClient;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.keyring.MasterKeys;
 import dev.staffetta.listen.Listeners;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.smtp.sink.SinkScript;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -298,13 +300,54 @@ class SiteRolesTest {
     }
   }
 
-  private Settings setUp(TestSites sites, String machine, String cluster) throws Exception {
+  @Test
+  @Tag("release")
+  void theStandbyOfAnEncryptedPrimaryIsUnencryptedOnlyOnRequest() throws Exception {
+    Path masterKey = directory.resolve("master.key");
+    MasterKeys.generateIfMissing(masterKey);
+    String encrypted = "staffetta.encryption.master-key-file = \"%s\"\n".formatted(masterKey);
+    try (TestSites sites = new TestSites(directory, "");
+        TestNode primary =
+            TestNode.start(sites.primaryData(), sites.primarySettings() + "\n" + encrypted)) {
+      sites.backUp();
+
+      assertThat(runSetup(sites, "plain", "b.example").output()).contains("needs a master key");
+      assertThat(directory.resolve("plain/staffetta.conf")).doesNotExist();
+      assertThatThrownBy(sites::startStandby).hasMessageContaining("needs a master key");
+      assertThat(
+              setUp(sites, "keyed", "b.example", "--master-key-file=" + masterKey)
+                  .encryption()
+                  .hasMasterKey())
+          .isTrue();
+      assertThat(setUp(sites, "open", "b.example", "--unencrypted").standby().allowsUnencrypted())
+          .isTrue();
+
+      String allowed = sites.standbySettings() + "staffetta.standby.allow-unencrypted = true";
+      Node.start(TestNode.settings(sites.standbyData(), allowed)).stop();
+      SiteClient standby = new SiteClient(sites.startStandby(), sites.standbyData());
+      standby.awaitCaughtUp();
+      assertThat(standby.fail("standby drill"))
+          .containsPattern("encryption +FAILED +only the primary");
+    }
+  }
+
+  private Settings setUp(TestSites sites, String machine, String cluster, String... options)
+      throws Exception {
     Path config = directory.resolve(machine + "/staffetta.conf");
-    TestCli run =
-        TestCli.run(
+    TestCli run = runSetup(sites, machine, cluster, options);
+    assertThat(run.exitCode()).as(run.output()).isZero();
+    Files.writeString(
+        config, "staffetta.listeners.web.address = 127.0.0.1\n", StandardOpenOption.APPEND);
+    return SettingsLoader.load(config);
+  }
+
+  private TestCli runSetup(TestSites sites, String machine, String cluster, String... options)
+      throws Exception {
+    Stream<String> command =
+        Stream.of(
             "setup",
             cluster,
-            "--config=" + config,
+            "--config=" + directory.resolve(machine + "/staffetta.conf"),
             "--data=" + directory.resolve(machine + "/data"),
             "--port-offset=" + SetupCommandTest.freeOffset(),
             "--host=" + machine + ".example.com",
@@ -312,10 +355,7 @@ class SiteRolesTest {
             "--address=192.0.2.1",
             "--standby-of=" + sites.destination(),
             "--backup-key-file=" + sites.keyFile());
-    assertThat(run.exitCode()).as(run.output()).isZero();
-    Files.writeString(
-        config, "staffetta.listeners.web.address = 127.0.0.1\n", StandardOpenOption.APPEND);
-    return SettingsLoader.load(config);
+    return TestCli.run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   private static void change(TestNode node, SiteRole role) {

@@ -96,6 +96,7 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
         .setFinalizedLevel(store.finalizedLevel())
         .setTimeMillis(System.currentTimeMillis())
         .setNode(settings.node().name())
+        .setIsEncrypted(keys.hasKeys())
         .addAllFiles(SettingsFiles.read(settings, keys.masterKeys(), areSecretsSettled))
         .build();
   }

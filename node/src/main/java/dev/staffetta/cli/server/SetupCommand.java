@@ -146,6 +146,7 @@ public final class SetupCommand implements Callable<Integer> {
       }
       options = options.withFilters(filters.founder(prompter, out));
       MasterKeyChoice key = masterKey.choose(prompter);
+      standby.requireEncryption(key);
       key.prepare(options.data(), out);
       file.write(options, key);
       out.println("Settings: " + file.path() + " (new)");

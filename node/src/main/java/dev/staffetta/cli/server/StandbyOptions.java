@@ -5,6 +5,7 @@ import dev.staffetta.backup.storage.BackupException;
 import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.setup.MasterKeyChoice;
 import dev.staffetta.standby.StandbyFounding;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +59,14 @@ final class StandbyOptions {
       description = "With --standby-of: put the bucket's name into the host name.")
   private boolean usesVirtualHosts;
 
+  @Option(
+      names = "--unencrypted",
+      description =
+          "With --standby-of: need no master key, although the primary is encrypted at rest.")
+  private boolean isUnencrypted;
+
+  private Optional<StandbyFounding> founding = Optional.empty();
+
   boolean isGiven() {
     return destination.isPresent();
   }
@@ -65,8 +74,9 @@ final class StandbyOptions {
   /** Fails unless the options are complete, and lead to a backup that a standby can follow. */
   void validate() throws CommandFailedException {
     if (!isGiven()) {
-      if (!backupSettings().isEmpty()) {
-        throw new CommandFailedException("the options for backups and S3 need --standby-of");
+      if (!backupSettings().isEmpty() || isUnencrypted) {
+        throw new CommandFailedException(
+            "--unencrypted and the options for backups and S3 need --standby-of");
       }
       return;
     }
@@ -75,8 +85,17 @@ final class StandbyOptions {
           "--standby-of needs either --backup-key-file or --backup-passphrase-file");
     }
     try {
-      var unused = StandbyFounding.read(SettingsLoader.parse(text()));
+      founding = Optional.of(StandbyFounding.read(SettingsLoader.parse(text())));
     } catch (BackupException | InvalidSettingsException e) {
+      throw new CommandFailedException("cannot create a standby: " + e.getMessage(), e);
+    }
+  }
+
+  /** Fails if the primary that {@link #validate} has found is encrypted, and the standby is not. */
+  void requireEncryption(MasterKeyChoice key) throws CommandFailedException {
+    try {
+      founding.ifPresent(found -> found.requireEncryption(!key.equals(MasterKeyChoice.NONE)));
+    } catch (BackupException e) {
       throw new CommandFailedException("cannot create a standby: " + e.getMessage(), e);
     }
   }
@@ -88,10 +107,11 @@ final class StandbyOptions {
     }
     // Continuous backup waits until the site is promoted.
     return Stream.concat(
-            Stream.of("standby.enabled = true", "backup.continuous.enabled = true"),
-            backupSettings().stream())
-        .map(line -> "staffetta." + line + "\n")
-        .collect(Collectors.joining());
+                Stream.of("standby.enabled = true", "backup.continuous.enabled = true"),
+                backupSettings().stream())
+            .map(line -> "staffetta." + line + "\n")
+            .collect(Collectors.joining())
+        + (isUnencrypted ? "staffetta.standby.allow-unencrypted = true\n" : "");
   }
 
   private List<String> backupSettings() {

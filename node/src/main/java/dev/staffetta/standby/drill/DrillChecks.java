@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,6 +50,7 @@ public final class DrillChecks {
   private final Store store;
   private final Supplier<List<Listeners.Status>> listeners;
   private final Materializer materializer;
+  private final BooleanSupplier lacksEncryption;
 
   /** A check, which returns what it has seen, or throws. */
   @FunctionalInterface
@@ -60,7 +62,9 @@ public final class DrillChecks {
       MailSystem mail,
       Store store,
       Supplier<List<Listeners.Status>> listeners,
-      Materializer materializer) {
+      Materializer materializer,
+      BooleanSupplier lacksEncryption) {
+    this.lacksEncryption = lacksEncryption;
     this.mail = mail;
     this.store = store;
     this.listeners = listeners;
@@ -77,6 +81,7 @@ public final class DrillChecks {
         check("delivery", client::deliver),
         check("dkim", () -> sign(sample.get().domains())),
         check("certificates", () -> loadCertificates(sample.get().domains())),
+        check("encryption", this::checkEncryption),
         check("store", this::checkStore));
   }
 
@@ -89,6 +94,14 @@ public final class DrillChecks {
       }
       return new DrillCheck(name, false, Objects.toString(e.getMessage(), e.toString()));
     }
+  }
+
+  private String checkEncryption() throws IOException {
+    if (lacksEncryption.getAsBoolean()) {
+      throw new IOException(
+          "only the primary is encrypted at rest; encrypt this site, or set standby.allow-unencrypted");
+    }
+    return "none is missing";
   }
 
   private String readAccounts(DirectorySample sample) throws IOException {
