@@ -137,9 +137,8 @@ public enum Feature {
   /** An older node would send a queued local copy to another server, and not know the SRS key. */
   OUTBOUND_OUTCOMES(7, "Archive and Sent copies wait in the queue, and forwarded mail passes SPF"),
 
-  IMPORT_RECORDS(7, "Imports"),
-
-  GROUPWARE_DEFAULTS(7, "Groupware");
+  /** An older node would refuse to restore a domain that has the setting. */
+  GROUPWARE_DEFAULTS(7, "A domain can show the members of invited lists");
 
   private final int level;
   private final String description;

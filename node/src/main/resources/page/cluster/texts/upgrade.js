@@ -301,6 +301,16 @@ export const t = texts({
     es: 'Lo que deja un acceso termina con él',
     pt: 'O que um acesso deixa para trás termina com ele',
   },
+  'feature.groupware-defaults': {
+    en: 'A domain can show the members of invited lists',
+    it: 'Un dominio può mostrare i membri delle liste invitate',
+    he: 'דומיין יכול להציג את חברי הרשימות שהוזמנו',
+    ar: 'يمكن للنطاق إظهار أعضاء القوائم المدعوّة',
+    de: 'Eine Domain kann die Mitglieder eingeladener Listen anzeigen',
+    fr: 'Un domaine peut afficher les membres des listes invitées',
+    es: 'Un dominio puede mostrar los miembros de las listas invitadas',
+    pt: 'Um domínio pode mostrar os membros das listas convidadas',
+  },
   'feature.languages': {
     en: 'The server writes its mail in the language of the user or domain',
     it: 'Il server scrive i suoi messaggi nella lingua dell’utente o del dominio',

@@ -101,7 +101,7 @@ public final class DrillChecks {
       throw new IOException(
           "only the primary is encrypted at rest; encrypt this site, or set standby.allow-unencrypted");
     }
-    return "none is missing";
+    return "as the primary requires";
   }
 
   private String readAccounts(DirectorySample sample) throws IOException {
