@@ -90,13 +90,13 @@ class PasswordLinkTest {
   @Test
   void aFirstLinkKeepsWhatWasPreparedUnlessTheAccountHasARole() {
     ApiClient tenant = NODE.tenant("prepared.example");
-    NODE.tenant("wider.example");
+    NODE.tenant("broader.example");
     for (String user : List.of("ada", "bob")) {
       tenant.ok("PUT /v1/accounts/" + user + "@prepared.example", "{'invite':true}");
       tenant.ok(
           "POST /v1/accounts/" + user + "@prepared.example/app-passwords", "{'name':'Phone'}");
     }
-    String roles = "/v1/domains/wider.example/administrators";
+    String roles = "/v1/domains/broader.example/administrators";
     NODE.root().ok("PUT " + roles + "/bob@prepared.example");
 
     assertThat(redeem(link(NODE.root(), "ada@prepared.example"), CHOSEN)).isEqualTo(204);

@@ -3,6 +3,7 @@ package dev.staffetta.nemesis.model;
 import dev.staffetta.admin.ApiClient;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Compares what the product lets people do with what the model allows. */
 final class Checks {
@@ -90,6 +91,10 @@ final class Checks {
                               Invariant.NO_INDIRECT_ACCESS.require(
                                   hidden.stream()
                                       .map(MarkedMessage::subject)
+                                      .flatMap(
+                                          subject ->
+                                              Stream.of(subject, MarkedMessage.idOf(subject)))
+                                      .filter(word -> !world.typedIds.contains(word))
                                       .noneMatch(text::contains),
                                   route + " shows mail that the caller may not read",
                                   user)));

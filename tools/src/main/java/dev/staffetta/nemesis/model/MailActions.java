@@ -185,13 +185,14 @@ final class MailActions {
                     .map(MarkedMessage::subject))
             .filter(found -> user.exists() && world.has(user, found));
     String recalls = user.tenant.path() + "/recalls";
+    subject.map(MarkedMessage::idOf).ifPresent(world.typedIds::add);
     subject
         .flatMap(
             found ->
                 World.send(
                     admin.client(),
                     "POST " + recalls,
-                    "{'messageId':'%s@remote.example'}".formatted(found)))
+                    "{'messageId':'%s@remote.example'}".formatted(MarkedMessage.idOf(found))))
         .ifPresent(
             begun -> {
               String path = recalls + "/" + begun.path("id").asText();
@@ -257,7 +258,7 @@ final class MailActions {
         From: %s
         To: %s
         Subject: %s
-        Message-ID: <%<s@remote.example>
+        Message-ID: <%s@remote.example>
         Date: %s
         MIME-Version: 1.0
         Content-Type: multipart/mixed; boundary=b
@@ -270,6 +271,7 @@ final class MailActions {
             from,
             to,
             subject,
+            MarkedMessage.idOf(subject),
             DateTimeFormatter.RFC_1123_DATE_TIME.format(world.site.now().atOffset(ZoneOffset.UTC)))
         .replace("\n", "\r\n")
         .concat(parts + "--b--\r\n")

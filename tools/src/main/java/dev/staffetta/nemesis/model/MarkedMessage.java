@@ -38,4 +38,9 @@ record MarkedMessage(
     return protectedFrom.contains(tenant)
         && owners.stream().noneMatch(user -> user.isWithin(Set.of(tenant)));
   }
+
+  /** The local part of the Message-ID of the message with this subject. */
+  static String idOf(String subject) {
+    return subject.replace("subject", "id");
+  }
 }

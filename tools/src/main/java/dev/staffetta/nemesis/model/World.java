@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,9 @@ final class World {
   final List<Tenant> tenants;
   final List<User> users = new ArrayList<>();
   final List<MarkedMessage> messages = new ArrayList<>();
+
+  /** The Message-IDs that an administrator has typed, which the audit log may show. */
+  final Set<String> typedIds = new HashSet<>();
 
   /** A list of the last tenant, with all accounts as its members. */
   final String list;
