@@ -3,6 +3,7 @@ package dev.staffetta.nemesis.model;
 import dev.staffetta.admin.ApiClient;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compares what the product lets people do with what the model allows. */
@@ -24,7 +25,12 @@ final class Checks {
       } else if (secret.endedBy.isPresent() || user.state != User.State.ACTIVE) {
         Invariant.REVOKED_STAYS_REVOKED.require(
             !secret.opens.getAsBoolean(),
-            "%s works after %s".formatted(secret.kind, secret.endedBy.orElse(user.state.name())),
+            "%s works after %s"
+                .formatted(
+                    secret.kind,
+                    Stream.of(secret.endedBy.orElse(user.state.name()), world.lastEvent)
+                        .distinct()
+                        .collect(Collectors.joining(" and "))),
             user);
       }
     }

@@ -62,10 +62,12 @@ public final class ModelRun implements AutoCloseable {
 
     private void run(World current, int phase) throws IOException {
       current.phase = phase;
+      current.lastEvent = "the passing of time";
       current.users.forEach(user -> Checks.ofUser(current, user));
       for (Step step : steps) {
         if (step.phase() == phase) {
           done.add(step);
+          current.lastEvent = step.action().name();
           step.action().effect.run(current, step);
           current.users.stream()
               .filter(

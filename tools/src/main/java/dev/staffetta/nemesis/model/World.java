@@ -48,6 +48,9 @@ final class World {
 
   int phase;
 
+  /** What has happened last, which tells faults with the same effect apart. */
+  String lastEvent = "";
+
   private final String name;
   private int counter;
 
