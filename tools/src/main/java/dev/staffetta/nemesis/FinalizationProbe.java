@@ -68,7 +68,7 @@ record FinalizationProbe(ScenarioContext context, Path previousRelease, Consumer
   void expectDirectoryRefused(ServerProcess node) throws IOException, InterruptedException {
     Path directory = context.cluster().directory().resolve(node.name());
     Map<Path, String> before = DirectoryDigest.of(directory);
-    expectPreviousReleaseExits(node, "identity has format");
+    expectPreviousReleaseExits(node, "was finalized by a later release");
     Map<Path, String> after = DirectoryDigest.of(directory);
     expect(
         before.equals(after),
