@@ -6,20 +6,24 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.report.JournalReport;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What one domain's archive gets of one version of a message.
  *
  * @param message as it was accepted, or as a Sieve script has changed it before a redirect
  * @param recipients only what the domain may know of the envelope
+ * @param owners the accounts of the domain that send or get the message
  */
 record ArchiveCopy(
     Archive archive,
     SpooledMessage message,
     Optional<MailAddress> sender,
-    Set<JournalReport.Recipient> recipients) {
+    Set<JournalReport.Recipient> recipients,
+    List<AccountId> owners) {
 
   /**
    * Where a domain's copies go.
@@ -29,9 +33,6 @@ record ArchiveCopy(
    */
   record Archive(
       String domain, Optional<MailAddress> account, Optional<MailAddress> address, String key) {
-    Archive withoutAccount() {
-      return new Archive(domain, Optional.empty(), address, key);
-    }
 
     static Archive of(String domain, DomainSettings settings) {
       return new Archive(
@@ -48,6 +49,11 @@ record ArchiveCopy(
   ArchiveCopy plus(ArchiveCopy other) {
     Set<JournalReport.Recipient> all = new LinkedHashSet<>(recipients);
     all.addAll(other.recipients);
-    return new ArchiveCopy(archive, message, sender, all);
+    return new ArchiveCopy(
+        archive,
+        message,
+        sender,
+        all,
+        Stream.concat(owners.stream(), other.owners.stream()).distinct().toList());
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.delivery;
 
 import com.google.common.base.CharMatcher;
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.async.Stages;
 import dev.staffetta.delivery.ArchiveCopy.Archive;
 import dev.staffetta.model.AccountId;
@@ -40,6 +41,7 @@ public record ArchiveCopyWriter(
     Spool spool,
     DkimSigningService signatures,
     ArchiveAccountWriter accounts,
+    ProtectedAccounts protectedAccounts,
     QueueSubmitter queues,
     DeliveryFanOut fanOut,
     ArchiveMetrics metrics,
@@ -67,7 +69,12 @@ public record ArchiveCopyWriter(
                     mail,
                     copy,
                     report(mail, copy, account, ""),
-                    report -> store(mail, copy, account, report)));
+                    report ->
+                        protectedAccounts
+                            .mayCopyAny(copy.owners(), account)
+                            .thenCompose(
+                                mayCopy ->
+                                    mayCopy ? store(mail, copy, account, report) : Stages.done())));
     CompletionStage<Void> queued =
         Stages.each(
             archive.address().stream().toList(),

@@ -1,7 +1,6 @@
 package dev.staffetta.delivery;
 
 import com.google.common.collect.Maps;
-import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.domain.entity.AddressResolution;
@@ -45,7 +44,6 @@ public record ArchivePlanner(
     DomainSettingsStore settings,
     DomainQuotas quotas,
     ArchiveAccountWriter accounts,
-    ProtectedAccounts protectedAccounts,
     BooleanSupplier canQueue) {
   private static final Logger log = LoggerFactory.getLogger(ArchivePlanner.class);
 
@@ -97,43 +95,9 @@ public record ArchivePlanner(
                                       .flatMap(step -> step.resolution().owner().stream()))
                               .filter(account -> isOwn.test(account.domain()))
                               .toList();
-                      return archiveFor(domain, owners)
-                          .thenCompose(
-                              archive ->
-                                  copyFor(
-                                      domain,
-                                      archive,
-                                      isSender,
-                                      mail,
-                                      recipients(mail, known, isOwn, isSender)));
+                      return copyFor(
+                          domain, owners, isSender, mail, recipients(mail, known, isOwn, isSender));
                     }));
-  }
-
-  /**
-   * The archive account gets no message of which all owners are beyond its administrators' reach.
-   */
-  private CompletionStage<ArchiveCopy.Archive> archiveFor(Domain domain, List<AccountId> owners) {
-    ArchiveCopy.Archive archive = ArchiveCopy.Archive.of(domain.name(), domain.settings());
-    return archive
-        .account()
-        .filter(any -> !owners.isEmpty())
-        .map(
-            reader ->
-                mayCopyAny(owners, reader)
-                    .thenApply(mayCopy -> mayCopy ? archive : archive.withoutAccount()))
-        .orElseGet(() -> CompletableFuture.completedStage(archive));
-  }
-
-  /** An owner who is unavailable holds up the message only if no other allows the copy. */
-  private CompletionStage<Boolean> mayCopyAny(List<AccountId> owners, MailAddress reader) {
-    CompletionStage<Boolean> first = protectedAccounts.mayCopy(owners.get(0), reader);
-    return owners.size() == 1
-        ? first
-        : first
-            .exceptionally(unavailable -> false)
-            .thenCompose(
-                mayCopy -> mayCopy ? first : mayCopyAny(owners.subList(1, owners.size()), reader))
-            .thenCompose(mayCopy -> mayCopy ? CompletableFuture.completedStage(true) : first);
   }
 
   /** The domains that send the message on this path, as their names are written. */
@@ -226,16 +190,17 @@ public record ArchivePlanner(
 
   private CompletionStage<List<ArchiveCopy>> copyFor(
       Domain domain,
-      ArchiveCopy.Archive archive,
+      List<AccountId> owners,
       boolean isSender,
       DeliveryProgress mail,
       Set<Recipient> recipients) {
-    if (recipients.isEmpty() || (archive.account().isEmpty() && archive.address().isEmpty())) {
+    if (recipients.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
     // What a script has removed before a redirect must not reach the next domain's archive.
     SpooledMessage message = mail.version();
     Envelope envelope = mail.path().edit().isPresent() ? mail.envelope() : mail.trace().envelope();
+    ArchiveCopy.Archive archive = ArchiveCopy.Archive.of(domain.name(), domain.settings());
     // Only a domain's own users are stopped when it is full. Other mail has passed RCPT, and its
     // sender and other recipients may be of any tenant.
     boolean needsRoom = isSender && mail.submitter().isPresent() && !mail.isRedirected();
@@ -256,7 +221,8 @@ public record ArchivePlanner(
             })
         .thenApply(
             ready ->
-                List.of(new ArchiveCopy(archive, message, envelope.reversePath(), recipients)));
+                List.of(
+                    new ArchiveCopy(archive, message, envelope.reversePath(), recipients, owners)));
   }
 
   private CompletionStage<Void> requireRoom(String domain, long sizeInBytes) {

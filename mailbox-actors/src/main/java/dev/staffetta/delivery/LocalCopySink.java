@@ -1,9 +1,11 @@
 package dev.staffetta.delivery;
 
 import dev.staffetta.account.auth.AccountLocator;
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.registry.DomainRemovals;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.SpooledMessage;
@@ -19,6 +21,7 @@ public record LocalCopySink(
     DomainRemovals removals,
     AccountLocator accounts,
     ArchiveAccountWriter archives,
+    ProtectedAccounts protectedAccounts,
     TeamSentFolder sentFolders)
     implements LocalCopy.Sink {
 
@@ -49,13 +52,36 @@ public record LocalCopySink(
                     .get(DomainSettings.ARCHIVE_ACCOUNT)
                     .map(
                         address ->
-                            archives
-                                .write(mail.destination(), address, copy, mail.accepted())
+                            requireAsProtected(address, mail.recipients().get(0))
+                                .thenCompose(
+                                    allowed ->
+                                        archives.write(
+                                            mail.destination(), address, copy, mail.accepted()))
                                 .thenAccept(folder -> {}))
                     .orElseGet(
                         () ->
                             refused(
                                 Refusal.Code.NONEXISTENT, "the domain has no archive-account")));
+  }
+
+  /** The copy may have mail that only the account for which it was made is allowed to get. */
+  private CompletionStage<Void> requireAsProtected(MailAddress archive, MailAddress former) {
+    return archive.equals(former)
+        ? Stages.done()
+        : accounts
+            .byAddress(former)
+            .thenCompose(
+                found ->
+                    protectedAccounts.mayCopyAny(
+                        found.stream().map(AccountLocator.LocatedAccount::account).toList(),
+                        archive))
+            .thenCompose(
+                mayCopy ->
+                    mayCopy
+                        ? Stages.done()
+                        : refused(
+                            Refusal.Code.NOPERM,
+                            "the copy is for " + former + ", which fewer administrators may read"));
   }
 
   /** The copy of a team that has been removed goes with it. */

@@ -262,18 +262,14 @@ final class DeliveryServices {
             local.localDelivery(),
             archived);
     ArchivePlanner archives =
-        new ArchivePlanner(
-            accounts.domainSettings,
-            quotas,
-            archiveAccounts,
-            accounts.protectedAccounts,
-            hasOutcomes);
+        new ArchivePlanner(accounts.domainSettings, quotas, archiveAccounts, hasOutcomes);
     this.localCopies =
         new LocalCopySink(
             accounts.domainSettings,
             new DomainRemovals(node.store()),
             new AccountAddresses(accounts.recipients, storage.accountData),
             archiveAccounts,
+            accounts.protectedAccounts,
             accounts.teamSent);
     this.deliveries =
         new ClusterDeliveryService(
@@ -284,6 +280,7 @@ final class DeliveryServices {
                 storage.spool,
                 accounts.signatures,
                 archiveAccounts,
+                accounts.protectedAccounts,
                 queues,
                 fanOut,
                 archived,

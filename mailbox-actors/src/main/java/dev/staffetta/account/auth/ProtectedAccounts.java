@@ -6,6 +6,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -20,6 +21,24 @@ public record ProtectedAccounts(AccountDataStore accountData, CompletionStage<Ad
   /** Whether an administrator's stored operation may reach the account. */
   public CompletionStage<Boolean> isOpenTo(Authority administrator, AccountId account) {
     return unlessAdministrator(account, known -> known.mayManage(administrator, account));
+  }
+
+  /**
+   * Whether a message of these accounts may be copied. One that is unavailable matters only if no
+   * other allows it.
+   */
+  public CompletionStage<Boolean> mayCopyAny(List<AccountId> owners, MailAddress reader) {
+    if (owners.isEmpty()) {
+      return CompletableFuture.completedStage(true);
+    }
+    CompletionStage<Boolean> first = mayCopy(owners.get(0), reader);
+    return owners.size() == 1
+        ? first
+        : first
+            .exceptionally(unavailable -> false)
+            .thenCompose(
+                mayCopy -> mayCopy ? first : mayCopyAny(owners.subList(1, owners.size()), reader))
+            .thenCompose(mayCopy -> mayCopy ? CompletableFuture.completedStage(true) : first);
   }
 
   /** Whether the account's mail may be copied to another account of its domain. */
