@@ -129,7 +129,8 @@ public record OutboundPlanner(
                               forOldServers,
                               origins,
                               DeliveryBudget.ofEachReport(mail.graph().queuedRecipients()),
-                              srs,
+                              // Bounces name members, so they must not pass through another domain.
+                              list.isPresent() ? SrsRewriter.NONE : srs,
                               mail.now())));
     }
     return done.thenApply(last -> relayed);

@@ -26,6 +26,8 @@ import javax.crypto.spec.SecretKeySpec;
  * server that rewrote it.
  */
 public final class SrsRewriter {
+  static final SrsRewriter NONE = new SrsRewriter("", () -> true);
+
   private static final String PREFIX = "SRS0=";
   private static final String SRS1_PREFIX = "SRS1=";
 
