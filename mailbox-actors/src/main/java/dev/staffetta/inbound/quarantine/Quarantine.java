@@ -14,7 +14,6 @@ import dev.staffetta.model.Envelope;
 import dev.staffetta.model.EnvelopeOptions.ForRecipient;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
-import dev.staffetta.model.RegisteredDomain;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.DeliveryService;
 import dev.staffetta.ports.Directory;
@@ -60,9 +59,6 @@ public final class Quarantine {
   private static final long DEFAULT_MAX_BYTES = 1L << 30;
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
   private static final int EXPIRY_BATCH_SIZE = 100;
-
-  /** How many of the newest entries a sender's share is measured in. */
-  private static final int SHARE_WINDOW = 100;
 
   private final Store store;
   private final QuarantineStore entries;
@@ -132,19 +128,14 @@ public final class Quarantine {
   }
 
   /** The room for a message, which is free if it is there. Concurrent messages can each pass. */
-  public CompletionStage<Room> room(String domain, Envelope envelope, SpooledMessage message) {
+  public CompletionStage<Room> room(String domain, SpooledMessage message) {
     return usage(domain)
-        .thenCompose(
+        .thenApply(
             usage -> {
               long after = usage.usedBytes() + message.size();
-              Room bySize =
-                  after <= usage.maxBytes()
-                      ? Room.FREE
-                      : after / 2 <= usage.maxBytes() ? Room.RESERVE : Room.NONE;
-              return usage.usedBytes() <= usage.maxBytes() / 2
-                  ? CompletableFuture.completedStage(bySize)
-                  : hasUsedShare(domain, envelope)
-                      .thenApply(hasUsed -> hasUsed ? Room.NONE : bySize);
+              return after <= usage.maxBytes()
+                  ? Room.FREE
+                  : after / 2 <= usage.maxBytes() ? Room.RESERVE : Room.NONE;
             })
         .thenCompose(
             room -> {
@@ -159,23 +150,6 @@ public final class Quarantine {
                   .thenCompose(marked -> find(domain, idOf(message, domain)))
                   .thenApply(found -> found.isPresent() ? Room.FREE : room);
             });
-  }
-
-  /** Whether the sender's domain has over a quarter of the bytes of the newest entries. */
-  private CompletionStage<Boolean> hasUsedShare(String domain, Envelope envelope) {
-    return list(domain, Optional.empty(), SHARE_WINDOW)
-        .thenApply(
-            newest ->
-                4
-                        * newest.stream()
-                            .filter(entry -> senderOf(entry.envelope()).equals(senderOf(envelope)))
-                            .mapToLong(QuarantineEntry::chargedBytes)
-                            .sum()
-                    > newest.stream().mapToLong(QuarantineEntry::chargedBytes).sum());
-  }
-
-  private static Optional<String> senderOf(Envelope envelope) {
-    return envelope.reversePath().map(sender -> RegisteredDomain.of(sender.domain()));
   }
 
   /** Stores a message for recipients of one domain; see {@link #room}. */

@@ -162,7 +162,10 @@ public final class QuarantineNotifier {
       return tables
           .values(QuarantineTables.listed(notice.domain()), 1)
           .thenCompose(
-              waiting -> waiting.isEmpty() ? Stages.done() : remind(notice.domain(), key.time()));
+              waiting ->
+                  waiting.isEmpty()
+                      ? Stages.done()
+                      : remind(notice.domain(), key.time().truncatedTo(ChronoUnit.DAYS)));
     }
     return tables
         .find(
@@ -175,6 +178,7 @@ public final class QuarantineNotifier {
                     .orElseGet(Stages::done));
   }
 
+  /** A retry on the same day is recognized by those who have the reminder already. */
   private CompletionStage<Void> remind(String domain, Instant time) {
     return administrators
         .apply(domain)
@@ -185,7 +189,7 @@ public final class QuarantineNotifier {
                     : Lists.transform(accounts, AccountId::key))
         .thenCompose(
             audiences ->
-                Stages.each(
+                Stages.map(
                     audiences,
                     audience ->
                         send(
@@ -197,7 +201,8 @@ public final class QuarantineNotifier {
                                     NO_ENTRY.derived(domain, time.toString(), audience),
                                     time,
                                     domain,
-                                    language))));
+                                    language))))
+        .thenAccept(sent -> {});
   }
 
   /** The notice of a message that the inbound checks took for spam is spam too. */

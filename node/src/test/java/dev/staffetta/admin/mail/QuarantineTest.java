@@ -261,19 +261,6 @@ class QuarantineTest {
   }
 
   @Test
-  void oneSenderCannotFillTheQuarantine() throws IOException {
-    tenant("flood.example", "quarantine-size=3M");
-    NODE.tenant("supplier.example", "ann");
-    mail.receive(largeProgram("First"), "ann@flood.example");
-    mail.receive(largeProgram("Second"), "ann@flood.example");
-
-    assertThatThrownBy(() -> mail.receive(program("Third"), "ann@flood.example"))
-        .hasMessageContaining("451");
-    mail.submit("ann@supplier.example", program("Wanted"), "ann@flood.example");
-    assertThat(mail.inbox("ann@flood.example")).contains("Quarantined: Wanted");
-  }
-
-  @Test
   void aNoticeFollowsAForwardAndIsKeptIfItIsRefused() throws IOException {
     ApiClient tenant = NODE.tenant("told.example", "bob", "eve");
     NODE.root()
