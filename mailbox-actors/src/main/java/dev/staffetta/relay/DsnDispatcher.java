@@ -108,7 +108,8 @@ final class DsnDispatcher {
                     () -> queueContext.meters().reported(DsnRequest.Kind.valueOf(kind.name())));
       }
     }
-    // A bounce's webhook event is due with its DSN, so a crash loses neither.
+    // A bounce's webhook event is due with its DSN, so a crash loses neither. But it holds up no
+    // mail.
     CompletionStage<Boolean> isRecorded =
         queueContext
             .meters()
@@ -116,7 +117,9 @@ final class DsnDispatcher {
             .recordBounces(item)
             .handle(
                 (done, failure) ->
-                    failure == null || Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE);
+                    failure == null
+                        || Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE
+                        || !item.waiting().isEmpty());
     queueContext
         .context()
         .pipeToSelf(

@@ -68,8 +68,8 @@ public final class SenderBacklogReader {
   }
 
   /**
-   * The accounts that have submitted the selected mail, each with the period in which it did.
-   * Leaves out the queues that do not reply.
+   * The accounts that have submitted the selected mail, each with the period in which it did. Fails
+   * if a queue does not reply.
    */
   public CompletionStage<Map<Sender, Range<Instant>>> authors(
       Sender sender, QueuedMailFilter filter) {
@@ -112,8 +112,7 @@ public final class SenderBacklogReader {
                                                         values.stream()
                                                             .flatMap(Optional::stream)
                                                             .map(QueueItemCodec::read)
-                                                            .forEach(add)))))
-                    .handle((done, failure) -> failure == null))
+                                                            .forEach(add))))))
         .thenApply(replied -> periods);
   }
 
