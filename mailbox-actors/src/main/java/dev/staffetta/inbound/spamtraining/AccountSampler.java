@@ -187,7 +187,7 @@ final class AccountSampler {
       boolean isNew =
           !pool.label(pool.id().sample(account, content)).equals(Optional.of(report.label()));
       add(content, report.label(), !report.isInferred())
-          .filter(message -> isNew && !report.isInferred() && message.summary().isReceived())
+          .filter(message -> isNew && !report.isInferred() && isReceived(message))
           .ifPresent(
               message ->
                   with.externalTrainer().train(message.size(), message.bytes(), report.isSpam()));
@@ -228,7 +228,7 @@ final class AccountSampler {
       if (message.isPresent()) {
         // Anybody can invent the sender and the trace fields of a message that they upload.
         boolean isShared =
-            message.get().summary().isReceived() && (isExplicit || !isFromColleague(message.get()));
+            isReceived(message.get()) && (isExplicit || !isFromColleague(message.get()));
         put(content, await(message.get().profile()), label, isShared);
       }
       return message;
@@ -246,6 +246,10 @@ final class AccountSampler {
   private boolean isFromColleague(LazyMessageFeatures message) {
     return message.summary().envelope().from().stream()
         .anyMatch(author -> author.host().filter(account.domain()::equalsIgnoreCase).isPresent());
+  }
+
+  private boolean isReceived(LazyMessageFeatures message) {
+    return message.summary().isReceived() || !store.marksReceivedMail();
   }
 
   private void put(ContentId content, MessageProfile profile, SampleLabel label, boolean isShared) {
