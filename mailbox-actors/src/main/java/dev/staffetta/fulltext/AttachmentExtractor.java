@@ -63,9 +63,12 @@ final class AttachmentExtractor implements AutoCloseable {
   /** The accounts whose queue has become empty since they were last polled. */
   private final Set<AccountId> finished = new HashSet<>();
 
-  /** The {@link System#nanoTime} until which an account's searches wait for its queue. */
+  /**
+   * The {@link System#nanoTime} until which an account's searches wait. Each of its tasks keeps the
+   * entry, so a long backlog has one deadline.
+   */
   private final Cache<AccountId, Long> searchDeadlines =
-      CacheBuilder.newBuilder().expireAfterAccess(Duration.ofDays(1)).maximumSize(10_000).build();
+      CacheBuilder.newBuilder().expireAfterAccess(MAX_SEARCH_WAIT).maximumSize(10_000).build();
 
   private volatile boolean isPaused;
   private volatile Optional<Thread> thread = Optional.empty();
@@ -289,11 +292,12 @@ final class AttachmentExtractor implements AutoCloseable {
   /** Returns whether this was the last task of an account that the index waits for. */
   private synchronized boolean finish(Task task, long startNanos) {
     AccountId account = task.account();
+    var unused = searchDeadlines.getIfPresent(account);
     queue.charge(account, task.lane(), Duration.ofNanos(System.nanoTime() - startNanos));
     if (!queue.remove(account, task.message()) || queue.has(account)) {
       return false;
     }
-    searchDeadlines.invalidate(account);
+
     finished.add(account);
     return awaited.remove(account);
   }
