@@ -126,6 +126,18 @@ public final class WebhookAdmin {
             });
   }
 
+  /** The ids of the endpoints whose creator was not stored, and which therefore end with nobody. */
+  public CompletionStage<List<String>> withoutCreator(Owner owner) {
+    return store
+        .current(owner)
+        .thenApply(
+            all ->
+                all.getEndpointsList().stream()
+                    .filter(endpoint -> endpoint.getCreator().isEmpty())
+                    .map(StoredEndpoint::getId)
+                    .toList());
+  }
+
   /** Replaces the secret. For a day, events are signed with the previous one too. */
   public CompletionStage<WebhookSecret> rotate(Owner owner, String id) {
     String secret = WebhookSigner.newSecret();

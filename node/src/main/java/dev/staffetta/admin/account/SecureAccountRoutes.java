@@ -21,6 +21,8 @@ import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.system.AccountInspector;
 import dev.staffetta.system.AccountInspector.AccountFinding;
+import dev.staffetta.webhook.Owner;
+import dev.staffetta.webhook.WebhookAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,7 +133,8 @@ public final class SecureAccountRoutes implements Routes {
             migrations
                 .describe(account)
                 .thenApply(found -> AccountInspector.findings("migration", found.stream())),
-            AccountInspector.orUnchecked("its roles", roles(account))),
+            AccountInspector.orUnchecked("its roles", roles(account)),
+            AccountInspector.orUnchecked("its webhooks", suspectWebhooks(account))),
         found -> found);
   }
 
@@ -149,6 +152,29 @@ public final class SecureAccountRoutes implements Routes {
                             .map(domain -> "of " + domain + "; check the audit log for changes"),
                         suspect.stream()
                             .map(role -> role + ", perhaps by a grant of this account"))));
+  }
+
+  private CompletionStage<List<AccountFinding>> suspectWebhooks(AccountId account) {
+    return service(AccessControl.class)
+        .administeredBy(account)
+        .thenCompose(
+            domains ->
+                Stages.flatMap(
+                    domains,
+                    domain ->
+                        service(WebhookAdmin.class)
+                            .withoutCreator(new Owner(domain))
+                            .thenApply(
+                                ids ->
+                                    AccountInspector.findings(
+                                        "webhook",
+                                        ids.stream()
+                                            .map(
+                                                id ->
+                                                    id
+                                                        + " of "
+                                                        + domain
+                                                        + ", perhaps added by this account")))));
   }
 
   private CompletionStage<Void> clearIdentityRecipients(AdminRequest request) {
