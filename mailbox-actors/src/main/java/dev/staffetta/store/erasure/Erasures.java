@@ -110,11 +110,6 @@ public final class Erasures {
         .thenCompose(isPending -> isPending ? Stages.done() : runIf(isPurged, run));
   }
 
-  /** Whether {@link #release} would succeed now. */
-  public CompletionStage<Boolean> isReleasable(String owner) {
-    return read(owner).thenApply(state -> state.pending().isEmpty() && !state.isRetired());
-  }
-
   /**
    * Gives up the sweep after an erased owner, so that its name can be used again.
    *

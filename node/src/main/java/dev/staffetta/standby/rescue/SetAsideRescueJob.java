@@ -86,7 +86,9 @@ public final class SetAsideRescueJob implements AutoCloseable {
         return;
       }
       replica.markRedelivered();
-      log.info("The cluster has all mail that {} got after the recovery", replica.directory());
+      log.info(
+          "The mailboxes and the queue have all mail that those of {} got after the recovery",
+          replica.directory());
     } catch (IOException | RuntimeException e) {
       log.warn(
           "Cannot redeliver the mail in {}, and will try again: {}",

@@ -389,7 +389,7 @@ class BackupCommandTest {
     String ben = "ben@sold.example";
     addDomain("sold.example", amy, ben);
     append(amy, 2_000);
-    // Without retention, the next account at an address reuses the key.
+
     live("domain", "set", "sold.example", "undelete-retention=0").succeeded();
     Path backups = directory.resolve("sold");
     create(backups).succeeded();

@@ -160,23 +160,6 @@ class PointRepairTest {
     }
   }
 
-  @Test
-  @Tag("release")
-  void noKeyGetsANewOwnerWhileARepairIsPending(@TempDir Path directory) {
-    try (MailSite site = new MailSite(directory, RunningMailSystem.NO_UNDELETE)) {
-      AccountId first = site.running.account("al@a.example");
-      schedule(site);
-      await(site.mail.directory().removeAccount(first));
-      eventually(
-          () -> {
-            await(site.mail.erasures().tryFinish(first.key()));
-            assertThat(await(site.mail.erasures().isReleasable(first.key()))).isTrue();
-          });
-
-      assertThat(site.add(first.address()).key()).isNotEqualTo(first.key());
-    }
-  }
-
   @Tag("release")
   @ParameterizedTest
   @ValueSource(ints = {0b001, 0b011, 0b100, 0b101, 0b110})

@@ -221,7 +221,7 @@ class RescueTest {
     AccountId namesake = promoted.find("late@a.example").orElseThrow();
     KeptItem ofLate = Iterables.getOnlyElement(keptFor("late@a.example"));
     KeptItem ofReplaced = Iterables.getOnlyElement(keptFor("replaced@a.example"));
-    assertThat(successor.key()).isEqualTo(accounts.get("replaced").key());
+    assertThat(successor.key()).isNotEqualTo(accounts.get("replaced").key());
     assertThat(promoted.bodies(successor, "INBOX")).isEmpty();
     assertThat(promoted.bodies(namesake, "INBOX")).isEmpty();
     assertThat(new String(await(kept.bytes(ofReplaced.id())).next(), StandardCharsets.UTF_8))
@@ -406,8 +406,7 @@ class RescueTest {
             .rename(alice, address("alicia@a.example"))
             .thenCombine(mail.directory().removeAccount(accounts.get("replaced")), (a, b) -> a));
     eventually(() -> await(mail.erasures().tryFinish("replaced@a.example")));
-    eventually(
-        () -> assertThat(await(mail.erasures().isReleasable("replaced@a.example"))).isTrue());
+
     promoted.add("replaced@a.example");
     promoted.add("late@a.example");
   }
