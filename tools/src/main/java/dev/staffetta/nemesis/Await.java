@@ -4,17 +4,18 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Polls for what another process does. */
-final class Await {
+public final class Await {
   private static final int POLL_MILLIS = 200;
 
-  interface Condition {
+  /** What is waited for. */
+  public interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
   private Await() {}
 
   /** Whether the condition comes to hold in time. */
-  static boolean within(Duration limit, Condition condition)
+  public static boolean within(Duration limit, Condition condition)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!condition.holds()) {
@@ -27,7 +28,7 @@ final class Await {
   }
 
   /** Throws unless the condition comes to hold in time. */
-  static void until(String what, Duration limit, Condition condition)
+  public static void until(String what, Duration limit, Condition condition)
       throws IOException, InterruptedException {
     if (!within(limit, condition)) {
       throw new IOException("waited " + limit + " in vain until " + what);

@@ -1,10 +1,9 @@
 package dev.staffetta.nemesis.model;
 
-import java.time.Duration;
+import dev.staffetta.nemesis.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 
 /** What must hold after each step of a history. */
 enum Invariant {
@@ -41,16 +40,14 @@ enum Invariant {
   }
 
   /** As {@link #require}, for what happens in the background. */
-  void requireSoon(Callable<Boolean> holds, String fault, Object detail) {
+  void requireSoon(Await.Condition holds, String fault, Object detail) {
     try {
-      Awaitility.await()
-          .pollInSameThread()
-          .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(200))
-          .atMost(Site.TIMEOUT)
-          .until(holds);
-    } catch (ConditionTimeoutException e) {
-      require(false, fault, detail);
+      require(Await.within(Site.TIMEOUT, holds), fault, detail);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.DescribedOperation;
 import dev.staffetta.cli.CliRun;
 import dev.staffetta.load.Argon2Cost;
+import dev.staffetta.nemesis.Await;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.relay.route.ZoneServer;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 
 /** The cluster that all histories share, and the servers around it. Thread-safe. */
 final class Site implements AutoCloseable {
@@ -128,16 +128,17 @@ final class Site implements AutoCloseable {
         cluster.process(1).adminToken());
   }
 
-  void jumpClocks() throws IOException {
+  void jumpClocks() throws IOException, InterruptedException {
     offset = offset.plus(JUMP);
     for (int node : cluster.numbers()) {
       cluster.offsetClock(node, offset);
     }
     for (int node : cluster.numbers()) {
       ApiClient operator = operator(node);
-      Awaitility.await()
-          .atMost(TIMEOUT)
-          .until(() -> timeOf(operator).isAfter(now().minus(JUMP.dividedBy(2))));
+      Await.until(
+          "the clock has jumped",
+          TIMEOUT,
+          () -> timeOf(operator).isAfter(now().minus(JUMP.dividedBy(2))));
     }
   }
 
