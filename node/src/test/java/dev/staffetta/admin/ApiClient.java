@@ -1,7 +1,5 @@
 package dev.staffetta.admin;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.staffetta.admin.endpoint.AdminJson;
@@ -59,7 +57,9 @@ public record ApiClient(HttpClient http, String origin, Map<String, String> head
   /** The JSON of a response that must be a success. */
   public JsonNode ok(String request, String body) {
     HttpResponse<String> response = send(request, body);
-    assertThat(response.statusCode()).as("%s: %s", request, response.body()).isBetween(200, 204);
+    if (response.statusCode() > 204) {
+      throw new AssertionError(request + ": " + response.statusCode() + " " + response.body());
+    }
     return response.body().isEmpty()
         ? MissingNode.getInstance()
         : AdminJson.read(response.body(), JsonNode.class);

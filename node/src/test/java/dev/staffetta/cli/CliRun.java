@@ -26,7 +26,10 @@ public record CliRun(int exitCode, String out, String err) {
 
   /** The output of a run that must have succeeded. */
   public String succeeded() {
-    assertThat(exitCode).as(err).isZero();
+    // Not AssertJ, since the nemesis calls this and runs without test libraries.
+    if (exitCode != 0) {
+      throw new AssertionError("exit code " + exitCode + ": " + err);
+    }
     return out;
   }
 
