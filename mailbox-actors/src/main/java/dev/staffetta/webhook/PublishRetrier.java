@@ -1,5 +1,6 @@
 package dev.staffetta.webhook;
 
+import com.google.common.collect.Comparators;
 import dev.staffetta.async.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -7,32 +8,42 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps a bounded number of events in memory until the store takes them, long enough to outlast a
- * failover. Thread-safe.
- */
+/** Keeps a bounded number of events in memory until the store takes them. Thread-safe. */
 final class PublishRetrier {
   private static final Logger log = LoggerFactory.getLogger(PublishRetrier.class);
   private static final int MAX_EVENTS = 10_000;
-  private static final int ATTEMPTS = 30;
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+  /** As long as an event is retried at its endpoint. */
+  private static final Duration MAX_AGE = Duration.ofDays(3);
 
   /** An unavailable backlog must not stop a suspension, a password change or a delivery. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
-  private static final Executor AFTER_PAUSE =
-      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Runnable::run);
-
   private final Semaphore permits = new Semaphore(MAX_EVENTS);
   private final Executor executor;
   private final WebhookMeters meters;
+  private final Function<Duration, Executor> timer;
 
   PublishRetrier(Executor executor, WebhookMeters meters) {
+    this(
+        executor,
+        meters,
+        pause ->
+            CompletableFuture.delayedExecutor(
+                pause.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+  }
+
+  PublishRetrier(Executor executor, WebhookMeters meters, Function<Duration, Executor> timer) {
     this.executor = executor;
     this.meters = meters;
+    this.timer = timer;
   }
 
   /** Never fails: an event that cannot be stored is counted. */
@@ -41,16 +52,17 @@ final class PublishRetrier {
       meters.countUnstored();
       return Stages.done();
     }
-    return attempt(publish, ATTEMPTS)
-        .handle(
-            (done, failure) -> {
-              permits.release();
-              if (failure != null) {
-                meters.countUnstored();
-                log.debug("Cannot store a webhook event", failure);
-              }
-              return null;
-            });
+    CompletableFuture<Void> stored = new CompletableFuture<>();
+    attempt(publish, Duration.ZERO, stored);
+    return stored.handle(
+        (done, failure) -> {
+          permits.release();
+          if (failure != null) {
+            meters.countUnstored();
+            log.debug("Cannot store a webhook event", failure);
+          }
+          return null;
+        });
   }
 
   static CompletionStage<Void> waitBriefly(CompletionStage<?> stage) {
@@ -60,10 +72,21 @@ final class PublishRetrier {
         .completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> publish, int attempts) {
-    CompletionStage<Void> first = Stages.done().thenComposeAsync(start -> publish.get(), executor);
-    return attempts == 1
-        ? first
-        : first.exceptionallyComposeAsync(failure -> attempt(publish, attempts - 1), AFTER_PAUSE);
+  private void attempt(
+      Supplier<CompletionStage<Void>> publish, Duration waited, CompletableFuture<Void> stored) {
+    Duration pause = Comparators.max(MIN_PAUSE, Comparators.min(MAX_PAUSE, waited.dividedBy(10)));
+    var unused =
+        Stages.done()
+            .thenComposeAsync(start -> publish.get(), executor)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure == null) {
+                    stored.complete(null);
+                  } else if (waited.compareTo(MAX_AGE) >= 0) {
+                    stored.completeExceptionally(failure);
+                  } else {
+                    timer.apply(pause).execute(() -> attempt(publish, waited.plus(pause), stored));
+                  }
+                });
   }
 }

@@ -36,6 +36,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -193,6 +195,27 @@ class WebhookBacklogTest {
     }
     assertThat(sent).hasSize(1);
     await(accountEvents.report(event));
+  }
+
+  @Test
+  void anEventOutlastsADayWithoutTheStore() {
+    AtomicLong seconds = new AtomicLong();
+    PublishRetrier retrier =
+        new PublishRetrier(
+            EXECUTOR,
+            meters,
+            pause -> {
+              seconds.addAndGet(pause.toSeconds());
+              return EXECUTOR;
+            });
+    await(
+        retrier.run(
+            () ->
+                seconds.get() < Duration.ofDays(1).toSeconds()
+                    ? CompletableFuture.failedStage(new TimeoutException())
+                    : publish("1", WebhookEvent.Type.SENDER_HELD)));
+    drain();
+    assertThat(sent).hasSize(1);
   }
 
   @Test
