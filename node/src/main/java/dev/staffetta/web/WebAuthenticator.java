@@ -185,8 +185,7 @@ public final class WebAuthenticator {
                 }
                 loginCache.remove(key, cached);
                 cached.ended().complete(null);
-                return CompletableFuture.failedStage(
-                    new Refusal(Refusal.Code.NOPERM, "the login has expired"));
+                return login(isBrowserSession, verifier, secrets);
               });
     }
     // The account may revoke the login while its password is still being verified.
