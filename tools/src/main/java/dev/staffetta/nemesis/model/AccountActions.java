@@ -146,7 +146,6 @@ final class AccountActions {
       user.state = State.ACTIVE;
       user.hasUsedBrowser = false;
       user.isOffboarded = false;
-
       user.burnt = Optional.empty();
     }
   }
@@ -178,7 +177,6 @@ final class AccountActions {
         && World.send(world.operator, "POST /v1/apply", file).isPresent()
         && user.burnt.isEmpty()
         && !user.password.equals(Optional.of(password))) {
-
       user.declared = Optional.of(password);
       handOver(world, user, password, Optional.empty(), step);
     }
@@ -251,7 +249,6 @@ final class AccountActions {
         user.burnt.or(() -> user.declared.filter(any -> user.declared.equals(user.password)));
     user.password = Optional.empty();
     user.codes = Optional.empty();
-
     user.copiesTo.clear();
     user.handedOverIn = world.phase;
     endRolesGrantedBy(world, user, any -> true);

@@ -138,7 +138,7 @@ final class LoginActions {
                     "admin token",
                     Ending.HANDOVER,
                     false,
-                    () -> token.status("GET /v1/session") == 200));
+                    () -> World.opens(token, "GET /v1/session", "")));
   }
 
   static void requireFactor(World world, Step step) {

@@ -183,7 +183,8 @@ final class MailActions {
                 world.messages.stream()
                     .filter(message -> message.owners().contains(user))
                     .map(MarkedMessage::subject))
-            .filter(found -> user.exists() && world.has(user, found));
+            // Without room to keep the message for an undo, a recall waits and says so.
+            .filter(found -> user.exists() && !user.tenant.isFull && world.has(user, found));
     String recalls = user.tenant.path() + "/recalls";
     subject.map(MarkedMessage::idOf).ifPresent(world.typedIds::add);
     subject

@@ -20,13 +20,16 @@ record MarkedMessage(
     List<User> owners,
     Set<Tenant> protectedFrom,
     Set<String> remote) {
+  /** A list's mail is not protected from the list's tenant, who chooses its members. */
   static MarkedMessage of(
       World world, String subject, Optional<String> attachment, List<User> owners) {
+    boolean isForList = owners.size() > 1;
     return new MarkedMessage(
         subject,
         attachment,
         owners,
         world.tenants.stream()
+            .filter(tenant -> !(isForList && world.list.endsWith("@" + tenant.domain)))
             .filter(tenant -> owners.stream().noneMatch(user -> user.isWithin(Set.of(tenant))))
             .collect(Collectors.toSet()),
         owners.stream()

@@ -21,6 +21,8 @@ final class Tenant {
   Tenant(String domain, ApiClient operator) {
     this.domain = domain;
     operator.ok("PUT /v1/domains/" + domain);
+    // Or the server would spend most of a run on generating RSA keys.
+    operator.ok("POST " + path() + "/dkim", "{'selector':'first','algorithm':'ed25519'}");
     token = operator.issue("{'name':'%s','domains':['%<s']}".formatted(domain));
   }
 

@@ -181,7 +181,17 @@ final class World {
   }
 
   static boolean readsMail(ApiClient client) {
-    return client.status("GET /jmap/session") == 200;
+    return opens(client, "GET /jmap/session", "");
+  }
+
+  /** A temporary error says nothing about a secret, so it is a failure. */
+  static boolean opens(ApiClient client, String request, String body) {
+    HttpResponse<String> response = client.send(request, body);
+    Invariant.SUCCESS_IS_TRUE.require(
+        response.statusCode() < 500 && response.statusCode() != 429,
+        "a healthy cluster has failed",
+        request + ": " + response.statusCode() + " " + response.body());
+    return response.statusCode() == 200;
   }
 
   void rememberPassword(User user, String password) {
@@ -192,10 +202,10 @@ final class World {
         false,
         () ->
             !user.password.equals(Optional.of(password))
-                && web.status(
-                        "POST /login",
-                        "{'address':'%s','password':'%s'}".formatted(user.address, password))
-                    == 200);
+                && opens(
+                    web,
+                    "POST /login",
+                    "{'address':'%s','password':'%s'}".formatted(user.address, password)));
   }
 
   /** Waits for the link in a message that has left the cluster, and returns its token. */
