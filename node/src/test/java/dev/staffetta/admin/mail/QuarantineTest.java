@@ -43,6 +43,8 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Viruses and blocked files through SMTP, IMAP, the admin API and the command line. */
 class QuarantineTest {
@@ -158,6 +160,28 @@ class QuarantineTest {
       assertThatThrownBy(() -> mail.submit(ann, virus("Sent"), recipient))
           .hasMessageContaining("550 5.7.1 message refused; virus: Staffetta.Test");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "limit, Heuristics.Limits.Exceeded.MaxFiles FOUND",
+    "damaged, Can't parse data ERROR"
+  })
+  void whatClamdCannotScanIsNeitherSentNorDeliveredByAnExemption(String name, String reply)
+      throws IOException {
+    String domain = name + ".example";
+    String ann = "ann@" + domain;
+    tenant(domain, "blocked-files=deliver");
+    CLAMD.setVirusReply(reply);
+    try {
+      mail.receive(virus("Unscanned"), ann);
+      assertThatThrownBy(() -> mail.submit(ann, virus("Sent"), TenantNodeFixture.DEFERRED))
+          .hasMessageContaining("550 5.7.1", "cannot check the whole message");
+    } finally {
+      CLAMD.setVirusReply(MalwareSamples.VIRUS_NAME + " FOUND");
+    }
+    assertThat(NODE.root().ok("GET " + path(domain)).findValuesAsText("subject"))
+        .containsExactly("Unscanned");
   }
 
   @Test
