@@ -3,6 +3,8 @@ package dev.staffetta.admin.access;
 import dev.staffetta.account.auth.AccountAuthorities;
 import dev.staffetta.account.auth.AdminRights;
 import dev.staffetta.account.auth.PasswordLink;
+import dev.staffetta.admin.access.Administrators.Administrator;
+import dev.staffetta.admin.access.Administrators.Grant;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
@@ -217,7 +219,7 @@ public final class AccessControl implements AdminRights {
                                         all.stream()
                                             .filter(
                                                 other ->
-                                                    other.grant().grantor().isEmpty()
+                                                    other.grant().isSuspect()
                                                         && !other.account().equals(account))
                                             .toList(),
                                         other -> directory.withCurrentAddress(other.account())))
@@ -234,7 +236,7 @@ public final class AccessControl implements AdminRights {
 
   /**
    * Call it before a caller ends an account's roles, so that they keep those of their own that
-   * depend on it. These then have no known grantor.
+   * depend on it. These then end with that account's grantor.
    */
   public CompletionStage<Void> inheritRoles(
       Caller caller, AccountId account, Predicate<String> isLost) {
@@ -255,11 +257,19 @@ public final class AccessControl implements AdminRights {
                 Stages.filter(
                     roles.stream().filter(role -> isLost.test(role.tenancy().domain())).toList(),
                     role -> resolver.dependsOn(role, from)))
+        .thenCompose(roles -> Stages.each(roles, role -> inherit(heir, role, from)));
+  }
+
+  private CompletionStage<Void> inherit(AccountId heir, Grant role, AccountId from) {
+    return administrators
+        .grantsOf(from)
         .thenCompose(
-            roles ->
+            all ->
                 Stages.each(
-                    roles,
-                    role -> administrators.replace(heir, role, role.from(Optional.empty()))));
+                    all.stream().filter(lost -> lost.tenancy().equals(role.tenancy())).toList(),
+                    lost ->
+                        administrators.replace(
+                            heir, role, role.inPlaceOf(new Administrator(from, lost)))));
   }
 
   /** Records the handover by an administrator's link. Never fails: the password has been set. */

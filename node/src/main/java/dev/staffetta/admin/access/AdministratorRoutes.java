@@ -4,6 +4,7 @@ import dev.staffetta.admin.access.Administrators.Administrator;
 import dev.staffetta.admin.access.Administrators.Grant;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
+import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.admin.endpoint.DomainSource;
 import dev.staffetta.admin.endpoint.Endpoint;
 import dev.staffetta.admin.endpoint.Operation;
@@ -122,7 +123,7 @@ public final class AdministratorRoutes implements Routes {
                 roles.stream()
                     .filter(role -> role.tenancy().domain().equals(request.domain()))
                     .findAny()
-                    .map(role -> moveFromToken(account, role, grantor))
+                    .map(role -> moveFromToken(account, role, request.caller()))
                     .orElseGet(
                         () ->
                             control
@@ -136,11 +137,18 @@ public final class AdministratorRoutes implements Routes {
                     account, tenancy, request.caller().expires(), grantor));
   }
 
-  /** Lets a tenant replace a token. The new grantor's own access must be older than the role. */
-  private CompletionStage<Void> moveFromToken(AccountId account, Grant role, Authority grantor) {
+  /**
+   * Lets a tenant replace a token. The new grantor's own access must be older than the role, and
+   * last as long.
+   */
+  private CompletionStage<Void> moveFromToken(AccountId account, Grant role, Caller caller) {
     AccessControl control = access.get();
-    Grant moved = role.from(Optional.of(grantor));
-    return role.grantor().filter(old -> old.kind() == Authority.Kind.ADMIN_TOKEN).isEmpty()
+    Grant moved = role.from(caller.asGrantor());
+    boolean endsSooner =
+        caller.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE)
+            < role.expiresMillis().orElse(Long.MAX_VALUE);
+    return endsSooner
+            || role.grantor().filter(old -> old.kind() == Authority.Kind.ADMIN_TOKEN).isEmpty()
         ? Stages.done()
         : control
             .resolver

@@ -57,14 +57,31 @@ final class Administrators {
    * @param expiresMillis inherited from the caller who granted it
    * @param grantor with whose own access it ends; the file token's for any operator, and empty if
    *     it is not known
+   * @param inheritedFrom the key of an earlier grantor, whom its holder has removed
    */
   record Grant(
       Tenancy tenancy,
       long sinceMillis,
       Optional<Long> expiresMillis,
-      Optional<Authority> grantor) {
-    Grant from(Optional<Authority> otherGrantor) {
-      return new Grant(tenancy, sinceMillis, expiresMillis, otherGrantor);
+      Optional<Authority> grantor,
+      Optional<String> inheritedFrom) {
+    Grant from(Authority otherGrantor) {
+      return new Grant(
+          tenancy, sinceMillis, expiresMillis, Optional.of(otherGrantor), inheritedFrom);
+    }
+
+    Grant inPlaceOf(Administrator removed) {
+      return new Grant(
+          tenancy,
+          sinceMillis,
+          expiresMillis,
+          removed.grant().grantor(),
+          Optional.of(removed.account().key()));
+    }
+
+    /** Whether any of the domain's other administrators could have granted it. */
+    boolean isSuspect() {
+      return inheritedFrom.isPresent() || grantor.isEmpty();
     }
   }
 
@@ -108,7 +125,11 @@ final class Administrators {
       AccountId account, Tenancy tenancy, Optional<Instant> expires, Authority grantor) {
     Grant grant =
         new Grant(
-            tenancy, clock.millis(), expires.map(Instant::toEpochMilli), Optional.of(grantor));
+            tenancy,
+            clock.millis(),
+            expires.map(Instant::toEpochMilli),
+            Optional.of(grantor),
+            Optional.empty());
     return requireBelowLimit(account, tenancy)
         .thenCompose(
             ok ->
@@ -197,7 +218,8 @@ final class Administrators {
                 old.tenancy(),
                 old.sinceMillis(),
                 later,
-                added.grantor().filter(Authority.FILE_TOKEN::equals).or(old::grantor));
+                added.grantor().filter(Authority.FILE_TOKEN::equals).or(old::grantor),
+                old.inheritedFrom());
       }
     }
     if (result.size() >= AccessControl.MAX_DOMAINS) {

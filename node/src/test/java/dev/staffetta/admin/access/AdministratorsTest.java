@@ -201,8 +201,10 @@ class AdministratorsTest {
     ApiClient tenant = NODE.tenant("rotated.example", "boss");
     tenant.issue("{'name':'old'}").ok("PUT " + grant("rotated.example"));
     tenant.issue("{'name':'new'}").ok("PUT " + grant("rotated.example"));
+    tenant.issue("{'name':'day','expires':'1d'}").ok("PUT " + grant("rotated.example"));
     ApiClient session = NODE.logIn("boss@rotated.example");
 
+    tenant.ok("DELETE /v1/tokens/day");
     tenant.ok("DELETE /v1/tokens/old");
     session.ok(WHO);
     tenant.ok("DELETE /v1/tokens/new");
@@ -213,7 +215,7 @@ class AdministratorsTest {
   void whoeverRemovesTheirGrantorKeepsTheirRoleButIsListedWhenThatOneIsSecured() {
     String domain = "heirs.example";
     ApiClient tenant = NODE.tenant(domain, "boss", "heir");
-    tenant.ok("PUT " + grant(domain));
+    tenant.issue("{'name':'first'}").ok("PUT " + grant(domain));
     NODE.logIn("boss@" + domain)
         .issue("{'name':'script'}")
         .ok("PUT " + grant(domain).replace("boss", "heir"));
@@ -224,6 +226,9 @@ class AdministratorsTest {
 
     assertThat(tenant.ok("POST /v1/accounts/boss@" + domain + "/secure", "{}").toString())
         .contains("heir@" + domain + " administers");
+    heir.ok(WHO);
+    tenant.ok("DELETE /v1/tokens/first");
+    assertThat(heir.status(WHO)).isEqualTo(401);
   }
 
   @Test

@@ -264,8 +264,7 @@ final class AccountActions {
                     (tenant, earlier) -> {
                       if (isLost.test(tenant)) {
                         heir.roles.computeIfPresent(
-                            tenant,
-                            (any, own) -> dependsOn(own, tenant, grantor) ? Optional.empty() : own);
+                            tenant, (any, own) -> dependsOn(own, tenant, grantor) ? earlier : own);
                       }
                     }));
   }
