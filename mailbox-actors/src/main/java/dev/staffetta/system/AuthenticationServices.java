@@ -215,7 +215,13 @@ final class AuthenticationServices implements AutoCloseable {
                 node.upgradeGate(),
                 node.blocking()),
             new EnrolmentAtLogin(
-                authenticator, browserSessions, policies, twoFactorAuth, passkeys, clock),
+                authenticator,
+                browserSessions,
+                policies,
+                twoFactorAuth,
+                passkeys,
+                node.upgradeGate(),
+                clock),
             new ShardedAccountSessions(credentials, revocations, policies, clients, clock));
   }
 

@@ -10,6 +10,8 @@ import dev.staffetta.model.RelyingParty;
 import dev.staffetta.ports.RequiredEnrolment;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.sasl.ClientCredentials;
+import dev.staffetta.sharding.Feature;
+import dev.staffetta.sharding.RollingUpgradeGate;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,7 @@ public record EnrolmentAtLogin(
     LoginPolicy.Lookup policies,
     TwoFactorAuth totp,
     ShardedPasskeys passkeys,
+    RollingUpgradeGate upgradeGate,
     Clock clock)
     implements RequiredEnrolment {
 
@@ -104,8 +107,10 @@ public record EnrolmentAtLogin(
                                 Refusal.Code.NOPERM,
                                 "the account has nothing to set up; log in again");
                           }
-                          if (!policy.allowsEnrolment(
-                              login.credentials().logins(), clock.instant())) {
+                          // Before finalization, a password link cannot reopen the period.
+                          if (upgradeGate.isOpen(Feature.HOLDER_EPOCHS)
+                              && !policy.allowsEnrolment(
+                                  login.credentials().logins(), clock.instant())) {
                             throw new Refusal(
                                 Refusal.Code.NOPERM,
                                 "the time to set up two-factor authentication is over; ask your administrator for a password link");
