@@ -178,10 +178,17 @@ class LdapLoginTest {
   void aUserOfTheDirectoryGetsNoPasswordLinkBeforeTheirFirstLoginEither() throws Exception {
     try (RunningMailSystem running = running(ldaps())) {
       running.account("carol@example.com");
+      running.account("gone@example.com");
+      person("gone", "his password");
+      ldap.modify(
+          "uid=gone,dc=example",
+          new Modification(ModificationType.REPLACE, "nsAccountLock", "TRUE"));
       PasswordLinks links = running.mail().passwordLinks();
 
       assertThat(
               RunningMailSystem.await(links.hasLocalPassword(new AccountId("carol@example.com"))))
+          .isFalse();
+      assertThat(RunningMailSystem.await(links.hasLocalPassword(new AccountId("gone@example.com"))))
           .isFalse();
       assertThat(
               RunningMailSystem.await(links.hasLocalPassword(new AccountId("alice@example.com"))))

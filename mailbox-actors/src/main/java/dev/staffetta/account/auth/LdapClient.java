@@ -126,6 +126,15 @@ final class LdapClient {
     return ask(connection -> findUser(connection, account).isPresent());
   }
 
+  /**
+   * Whether the directory has an entry for the user, even a disabled one.
+   *
+   * @throws LDAPException if no server can answer
+   */
+  boolean hasEntry(AccountId account) throws LDAPException {
+    return ask(connection -> !findEntries(connection, account).isEmpty());
+  }
+
   /** Tries the servers in turn until one answers. The timeout applies to each step. */
   private <T> T ask(Query<T> query) throws LDAPException {
     List<URI> servers = settings.servers();
@@ -161,27 +170,7 @@ final class LdapClient {
 
   private Optional<SearchResultEntry> findUser(LDAPConnection connection, AccountId account)
       throws LDAPException {
-    Filter filter =
-        Filter.create(
-            settings
-                .filter()
-                .replace("{address}", Filter.encodeValue(account.address()))
-                .replace("{name}", Filter.encodeValue(account.localPart())));
-    List<SearchResultEntry> found =
-        connection
-            .search(
-                new SearchRequest(
-                    settings.base(),
-                    SearchScope.SUB,
-                    DereferencePolicy.NEVER,
-                    0,
-                    0,
-                    false,
-                    filter,
-                    Stream.concat(
-                            LdapAccountStatus.ATTRIBUTES.stream(), Stream.of("displayName", "cn"))
-                        .toArray(String[]::new)))
-            .getSearchEntries();
+    List<SearchResultEntry> found = findEntries(connection, account);
     if (found.size() > 1) {
       log.warn("the LDAP directory has {} entries for {}; login refused", found.size(), account);
       return Optional.empty();
@@ -189,6 +178,29 @@ final class LdapClient {
     return found.stream()
         .filter(entry -> !LdapAccountStatus.isDisabled(entry, Instant.now()))
         .findFirst();
+  }
+
+  private List<SearchResultEntry> findEntries(LDAPConnection connection, AccountId account)
+      throws LDAPException {
+    Filter filter =
+        Filter.create(
+            settings
+                .filter()
+                .replace("{address}", Filter.encodeValue(account.address()))
+                .replace("{name}", Filter.encodeValue(account.localPart())));
+    return connection
+        .search(
+            new SearchRequest(
+                settings.base(),
+                SearchScope.SUB,
+                DereferencePolicy.NEVER,
+                0,
+                0,
+                false,
+                filter,
+                Stream.concat(LdapAccountStatus.ATTRIBUTES.stream(), Stream.of("displayName", "cn"))
+                    .toArray(String[]::new)))
+        .getSearchEntries();
   }
 
   /**

@@ -279,7 +279,7 @@ final class LdapPasswordVerifier {
 
   /** Whether the directory has the user; refused temporarily during an outage. */
   CompletionStage<Boolean> findsUser(AccountId account) {
-    return ask(() -> directory.hasUser(account), Requester.of(account))
+    return ask(() -> directory.hasEntry(account), Requester.of(account))
         .exceptionally(
             failure -> {
               throw unavailable();
