@@ -123,10 +123,11 @@ record AccountLink(
         inconclusiveSince);
   }
 
-  AccountLink confirmedAt(Instant now, String nextToken) {
+  /** A refresh token works only for its own client, so that client has named the subject. */
+  AccountLink confirmedAt(Instant now, String nextToken, String client) {
     return new AccountLink(
         issuer,
-        clientId,
+        Optional.of(client),
         subject,
         Optional.of(nextToken),
         session,

@@ -381,7 +381,7 @@ public final class AccountLinks {
     Instant now = clock.instant();
     if (result instanceof RefreshResult.Confirmed confirmed) {
       String token = cipher.encrypt(confirmed.nextToken(), context(account));
-      return link -> link.confirmedAt(now, token);
+      return link -> link.confirmedAt(now, token, provider.clientId());
     }
     if (result instanceof RefreshResult.Refused refused) {
       if (!leased.isRefused()) {

@@ -82,7 +82,8 @@ class RefreshTest {
             .orElseThrow();
     assertThat(failing.isUnconfirmed(after(59))).isFalse();
     assertThat(failing.isUnconfirmed(after(61))).isTrue();
-    assertThat(failing.confirmedAt(after(61), "next").isUnconfirmed(after(62))).isFalse();
+    assertThat(failing.confirmedAt(after(61), "next", "client").isUnconfirmed(after(62))).isFalse();
+    assertThat(failing.confirmedAt(after(61), "next", "client").clientId()).contains("client");
     assertThat(LINK.isUnconfirmed(after(35 * 60))).isFalse();
     assertThat(LINK.isUnconfirmed(after(37 * 60))).isTrue();
   }
@@ -92,7 +93,8 @@ class RefreshTest {
     AccountLink refused = LINK.refusedAt(after(5), false);
     assertThat(refused.isRefusedBy(PROVIDER, after(5))).isTrue();
     assertThat(refused.isDue(PROVIDER, after(10))).isTrue();
-    assertThat(refused.confirmedAt(after(10), "next").isRefusedBy(PROVIDER, after(10))).isFalse();
+    assertThat(refused.confirmedAt(after(10), "next", "client").isRefusedBy(PROVIDER, after(10)))
+        .isFalse();
     assertThat(refused.refusedAt(after(8 * 24 * 60), false).refreshToken()).isEmpty();
     assertThat(LINK.refusedAt(after(5), true).refreshToken()).isEmpty();
   }
@@ -101,7 +103,8 @@ class RefreshTest {
   void aConfirmationByAClockThatWasAheadDoesNotPostponeTheNextCheck() {
     assertThat(LINK.isDue(PROVIDER, after(4))).isFalse();
     assertThat(LINK.withNextAttempt(after(7)).isDue(PROVIDER, after(6))).isFalse();
-    assertThat(LINK.confirmedAt(after(30 * 24 * 60), "next").isDue(PROVIDER, after(6))).isTrue();
+    assertThat(LINK.confirmedAt(after(30 * 24 * 60), "next", "client").isDue(PROVIDER, after(6)))
+        .isTrue();
   }
 
   private static Instant after(int minutes) {
