@@ -119,12 +119,14 @@ record RelayedMessage(
    * @param alias the forwarding alias or account; empty for a direct recipient
    * @param split the address that the sender named, if it goes to an old server; each has its own
    *     copy, which names no other recipient
+   * @param isForOldServer such a server would take an SRS sender for an unknown user of its own
    * @param otherDomain the accountable domain, if it is not that of {@code alias}
    */
   private record RouteKey(
       String destination,
       Optional<MailAddress> alias,
       Optional<MailAddress> split,
+      boolean isForOldServer,
       Optional<String> otherDomain) {
     static RouteKey of(
         MailAddress address,
@@ -141,6 +143,7 @@ record RelayedMessage(
           address.domain().toLowerCase(Locale.ROOT),
           alias,
           Optional.of(address).filter(named -> alias.isEmpty() && forOldServers.contains(named)),
+          forOldServers.contains(address),
           Optional.ofNullable(origins.get(address))
               .map(Origin::sender)
               .filter(sender -> sender.account().isEmpty())
@@ -232,6 +235,7 @@ record RelayedMessage(
                 envelope.isJunkFor(origin) ? NO_DSN : sanitized.nextHopOptions(address, origin)));
     boolean needsSrs =
         route.alias().isPresent()
+            && !route.isForOldServer()
             && options.submitter().isEmpty()
             && envelope.reversePath().isPresent()
             && !envelope.reversePath().get().domain().equals(route.alias().get().domain());

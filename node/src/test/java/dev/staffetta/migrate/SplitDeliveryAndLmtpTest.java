@@ -65,6 +65,7 @@ final class SplitDeliveryAndLmtpTest {
     await().atMost(MailSnapshot.TIMEOUT).until(() -> count(old, "bob@example.com", "ALL") == 3);
     assertThat(count(node, TestNode.ALICE, "SUBJECT inbound")).isOne();
     assertThat(count(old, TestNode.ALICE, "ALL")).isZero();
+    assertThat(count(old, "bob@example.com", "HEADER Return-Path SRS0")).isZero();
     // Postfix would take this field for a loop.
     assertThat(count(old, "bob@example.com", "HEADER Delivered-To bob")).isZero();
   }

@@ -139,11 +139,11 @@ final class RcptHandler {
   }
 
   /**
-   * Accepts a return address only for a bounce, which has the null sender and one recipient (RFC
-   * 3461 6).
+   * Accepts a return address only as the one recipient of a bounce (RFC 3461 6). What is no bounce
+   * is refused after DATA, since it may be the probe of a server that verifies our SRS sender.
    */
   private void acceptBounce() {
-    if (transaction.sender().isPresent()) {
+    if (transaction.sender().isPresent() && !transaction.asked().isEmpty()) {
       step.refuseRecipient(
           refusal(
               SmtpReply.of(
