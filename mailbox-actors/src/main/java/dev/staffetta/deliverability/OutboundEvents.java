@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +18,25 @@ public final class OutboundEvents {
 
   private final List<Consumer<OutboundEvent>> subscribers = new CopyOnWriteArrayList<>();
 
-  private volatile Function<OutboundEvent, CompletionStage<Void>> recorder = event -> Stages.done();
+  private volatile Recorder recorder = (event, isRetried) -> Stages.done();
 
-  /** Sets what stores bounces and complaints. It must be idempotent, and never block. */
-  public void recordWith(Function<OutboundEvent, CompletionStage<Void>> newRecorder) {
+  /** Stores bounces and complaints. It must be idempotent, and never block. */
+  public interface Recorder {
+    CompletionStage<Void> record(OutboundEvent event, boolean isRetried);
+  }
+
+  public void recordWith(Recorder newRecorder) {
     recorder = newRecorder;
   }
 
-  /** Completes when the recorder has stored the event. Until then, keep what has caused it. */
-  public CompletionStage<Void> record(OutboundEvent event) {
-    return recorder.apply(event);
+  /**
+   * Completes when the recorder has stored the event. Until then, keep what has caused it.
+   *
+   * @param isRetried whether the caller repeats the call if it fails; if not, the recorder retries
+   *     from memory, and the caller waits only briefly
+   */
+  public CompletionStage<Void> record(OutboundEvent event, boolean isRetried) {
+    return recorder.record(event, isRetried);
   }
 
   /** The subscriber runs on the publishers' threads, so it must be thread-safe and never block. */

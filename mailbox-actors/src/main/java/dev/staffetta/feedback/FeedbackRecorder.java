@@ -97,7 +97,7 @@ public record FeedbackRecorder(
     if (added.isEmpty()) {
       return CompletableFuture.completedStage(FeedbackResult.DUPLICATE);
     }
-    return Stages.map(added.values(), events::record)
+    return Stages.map(added.values(), event -> events.record(event, false))
         .thenCompose(
             recorded ->
                 sentMessages.addFeedback(report.token().orElseThrow(), message, added.keySet()))

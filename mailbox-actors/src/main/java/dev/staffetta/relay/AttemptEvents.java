@@ -46,7 +46,10 @@ final class AttemptEvents {
     }
   }
 
-  /** Records the bounces whose report is still due. */
+  /**
+   * Records the bounces whose report is still due. An item with mail to send does not wait for
+   * that.
+   */
   CompletionStage<Void> recordBounces(QueueItem item) {
     return Stages.each(
         item.recipients().stream()
@@ -55,7 +58,9 @@ final class AttemptEvents {
                     recipient.due() == RecipientState.PendingDsn.FAILURE
                         && !recipient.reply().equals(QueueItemTransitions.REMOVED_BY_ADMIN))
             .toList(),
-        recipient -> events.record(event(item, recipient, Optional.empty(), false)));
+        recipient ->
+            events.record(
+                event(item, recipient, Optional.empty(), false), item.waiting().isEmpty()));
   }
 
   /** Holds, cancellations and delay warnings change an item too; throttled mail expires untried. */

@@ -108,8 +108,7 @@ final class DsnDispatcher {
                     () -> queueContext.meters().reported(DsnRequest.Kind.valueOf(kind.name())));
       }
     }
-    // A bounce's webhook event is due with its DSN, so a crash loses neither. But it holds up no
-    // mail.
+    // A bounce's webhook event is due with its DSN, so a crash loses neither.
     CompletionStage<Boolean> isRecorded =
         queueContext
             .meters()
@@ -117,9 +116,7 @@ final class DsnDispatcher {
             .recordBounces(item)
             .handle(
                 (done, failure) ->
-                    failure == null
-                        || Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE
-                        || !item.waiting().isEmpty());
+                    failure == null || Refusal.of(failure).code() != Refusal.Code.UNAVAILABLE);
     queueContext
         .context()
         .pipeToSelf(

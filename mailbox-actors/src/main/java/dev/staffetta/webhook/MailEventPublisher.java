@@ -16,15 +16,11 @@ record MailEventPublisher(
     PublishRetrier retrier,
     AccountLocator accounts,
     DomainRemovals removals) {
-  /**
-   * Fails for the bounce of a queue, which retries it. A report that came by mail has nobody to do
-   * that.
-   */
-  CompletionStage<Void> record(OutboundEvent outbound) {
+  CompletionStage<Void> record(OutboundEvent outbound, boolean isRetried) {
     return Stages.each(
         MailEvent.of(outbound).stream().toList(),
         event ->
-            outbound instanceof OutboundEvent.Attempted
+            isRetried
                 ? publish(event)
                 : PublishRetrier.waitBriefly(retrier.run(() -> publish(event))));
   }

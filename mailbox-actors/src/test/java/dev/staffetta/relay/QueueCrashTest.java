@@ -75,7 +75,7 @@ class QueueCrashTest {
   void aBounceIsRecordedAgainUntilItsEventIsStored() {
     List<CompletableFuture<Void>> recordings = new CopyOnWriteArrayList<>();
     queues.events.recordWith(
-        event -> {
+        (event, isRetried) -> {
           CompletableFuture<Void> stored = new CompletableFuture<>();
           recordings.add(stored);
           return stored;
