@@ -202,7 +202,7 @@ public final class ReplicaQueries {
         .exceptionally(
             failure ->
                 AdmissionControl.isBusy(Refusal.of(failure))
-                        || Refusal.of(failure).equals(AttachmentSearch.NOT_EXTRACTED)
+                        || AttachmentSearch.NOT_EXTRACTED.equals(Refusal.of(failure).getMessage())
                     ? EntityReply.refused(Refusal.of(failure))
                     : decline(failure))
         .whenComplete((reply, failure) -> unanswered.remove(query.replyTo(), query))

@@ -5,7 +5,6 @@ import dev.staffetta.imap.search.ContentSearchString.Scope;
 import dev.staffetta.mime.DocumentParts;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.TextIndex.AttachmentText;
 import dev.staffetta.ports.remote.QueryKind;
@@ -24,11 +23,9 @@ public final class AttachmentSearch {
   /** Passages overlap by half, so that a phrase lies within one. */
   private static final int PASSAGE_LENGTH = 2048;
 
-  /** Ends a search that has waited in vain for the text of attachments. */
-  public static final Refusal NOT_EXTRACTED =
-      new Refusal(
-          Refusal.Code.UNAVAILABLE,
-          "attachments are still being indexed, search again in a minute");
+  /** Why a search that has waited in vain for the text of attachments is refused. */
+  public static final String NOT_EXTRACTED =
+      "attachments are still being indexed, search again in a minute";
 
   private AttachmentSearch() {}
 

@@ -360,7 +360,7 @@ public final class MessageSearcher {
                 return Stages.done();
               }
               if (waitMillis > MAX_WAIT_MILLIS) {
-                throw AttachmentSearch.NOT_EXTRACTED;
+                throw new Refusal(Refusal.Code.UNAVAILABLE, AttachmentSearch.NOT_EXTRACTED);
               }
               return Stages.done()
                   .thenComposeAsync(
