@@ -648,22 +648,20 @@ class SieveDeliveryTest {
 
     deliver("nested", "wrapper");
 
-    assertThat(queues.to("net.example").outbound().reversePath().orElseThrow().toString())
-        .startsWith("SRS0=")
-        .endsWith("=private.example=postmaster@example.com");
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@private.example"));
   }
 
   @Test
-  void aListsSenderIsRewrittenWithSrsInTheDomainOfAnAliasThatLeadsToIt() {
+  void aListsBouncesDoNotPassThroughTheDomainOfAnAliasThatLeadsToIt() {
     running.account("postmaster@closed.example");
     list("panel@closed.example", true, false, "x@net.example");
     alias("shortcut", Stream.of("panel@closed.example"));
 
     deliver("aliased", "shortcut");
 
-    assertThat(queues.to("net.example").outbound().reversePath().orElseThrow().toString())
-        .startsWith("SRS0=")
-        .endsWith("=closed.example=postmaster@example.com");
+    assertThat(queues.to("net.example").outbound().reversePath())
+        .contains(address("postmaster@closed.example"));
   }
 
   @Test

@@ -59,20 +59,6 @@ class EnvelopeSenderTest {
   }
 
   @Test
-  void aListsBouncesDoNotPassThroughTheDomainOfAnAliasForIt() throws IOException {
-    NODE.tenant("circle.example")
-        .ok("PUT /v1/aliases/members@circle.example", "{'targets':['hidden@remote.example']}");
-    cli("alias", "set", "members@circle.example", "--list-id").succeeded();
-    NODE.tenant("curious.example");
-    NODE.root()
-        .ok("PUT /v1/aliases/probe@curious.example", "{'targets':['members@circle.example']}");
-
-    receive("origin@remote.example", "probe@curious.example");
-
-    assertThat(senderOfMailTo("hidden@remote.example")).isEqualTo("postmaster@circle.example");
-  }
-
-  @Test
   void applyRefusesAPoolThatDoesNotExist(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(
