@@ -37,7 +37,7 @@ public record ApplyPorts(
   CompletionStage<Boolean> isLeaver(MailAddress address) {
     return directory
         .findAccount(address)
-        .thenCompose(found -> Stages.filter(found.stream().toList(), isOffboarded::apply))
+        .thenCompose(found -> Stages.filter(found.stream().toList(), isOffboarded))
         .thenCompose(found -> Stages.map(found, identities.suspensions()::of))
         .thenApply(
             all -> all.stream().flatMap(Optional::stream).anyMatch(Suspension::forwardsMail));

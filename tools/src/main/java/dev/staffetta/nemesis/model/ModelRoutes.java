@@ -35,11 +35,7 @@ public final class ModelRoutes {
         routes.get(
             Math.floorMod(
                 Objects.hash(
-                    step.variant(),
-                    step.user(),
-                    step.other(),
-                    step.phase(),
-                    step.actor().ordinal()),
+                    step.variant(), step.user(), step.other(), step.phase(), step.actor().name()),
                 routes.size()));
     List<String> bodies = route.bodies(world.other(step).address);
     World.send(
