@@ -285,10 +285,11 @@ final class DavHttpTest {
     DavClient client = server.newUser("full");
     TestNode.await(server.node().directory().setQuota(client.user(), OptionalLong.of(10)));
     String url = client.addressBook() + "a";
-    assertThat(client.put(url, card("a")).expect(507).header("Content-Encoding")).isEmpty();
+    String large = card("a", "NOTE:" + "x".repeat(100_000));
+    assertThat(client.put(url, large).expect(507).header("Content-Encoding")).isEmpty();
     assertThat(
             client
-                .put(url, card("a"), "User-Agent: Thunderbird/140.0")
+                .put(url, large, "User-Agent: Thunderbird/140.0")
                 .expect(507)
                 .header("Content-Encoding"))
         .isEqualTo("gzip");

@@ -154,7 +154,7 @@ class NearlyFullDiskTest {
 
   @Test
   void anOperatorChangesAPasswordAndSecuresAnAccount() throws IOException {
-    String password = run("account", "passwd", BOB, "--generate").strip();
+    String password = run("account", "passwd", BOB, "--generate", "--same-user").strip();
     imap(BOB, password).close();
 
     assertThat(run("account", "secure", BOB)).contains("1 app password removed");
