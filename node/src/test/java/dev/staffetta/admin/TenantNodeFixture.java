@@ -21,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -34,7 +37,7 @@ public final class TenantNodeFixture implements BeforeAllCallback {
 
   private final boolean isShared;
   private final String settings;
-  private boolean isUnfinalized;
+  private OptionalInt earlierLevel = OptionalInt.empty();
   private Running running;
 
   /** The node that most tests share. */
@@ -58,19 +61,24 @@ public final class TenantNodeFixture implements BeforeAllCallback {
 
   /** An unshared node, without domains, whose upgrade is not finalized. */
   public static TenantNodeFixture unfinalized() {
+    return unfinalized(0);
+  }
+
+  /** The same, upgraded from a feature level. */
+  public static TenantNodeFixture unfinalized(int level) {
     TenantNodeFixture fixture = unshared();
-    fixture.isUnfinalized = true;
+    fixture.earlierLevel = OptionalInt.of(level);
     return fixture;
   }
 
   private record Running(Path data, ZoneServer dns, SmtpSink sink, TestNode node, WebClient web)
       implements AutoCloseable {
 
-    static Running start(String key, String settings, boolean isUnfinalized) {
+    static Running start(String key, String settings, OptionalInt earlierLevel) {
       try {
         Path data = Files.createTempDirectory(key);
-        if (isUnfinalized) {
-          UnfinalizedStore.prepare(TestNode.settings(data, settings));
+        if (earlierLevel.isPresent()) {
+          UnfinalizedStore.prepare(TestNode.settings(data, settings), earlierLevel.getAsInt());
         }
         ZoneServer dns = ZoneServer.start();
         SmtpSink sink =
@@ -114,7 +122,7 @@ public final class TenantNodeFixture implements BeforeAllCallback {
             .getStore(ExtensionContext.Namespace.create(TenantNodeFixture.class))
             .getOrComputeIfAbsent(
                 isShared ? "staffetta-tenants" : "staffetta-tenant",
-                key -> Running.start(key, settings, isUnfinalized),
+                key -> Running.start(key, settings, earlierLevel),
                 Running.class);
   }
 
@@ -129,6 +137,22 @@ public final class TenantNodeFixture implements BeforeAllCallback {
   /** The server of remote.example. */
   public SmtpSink sink() {
     return running.sink();
+  }
+
+  /** Waits for mail to an address of remote.example, and returns its envelope sender. */
+  public String senderOfMailTo(String recipient) {
+    String path =
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .until(
+                () ->
+                    sink().acknowledged().stream()
+                        .filter(mail -> mail.recipients().contains(recipient))
+                        .findFirst(),
+                Optional::isPresent)
+            .orElseThrow()
+            .from();
+    return path.substring(1, path.indexOf('>'));
   }
 
   public WebClient web() {

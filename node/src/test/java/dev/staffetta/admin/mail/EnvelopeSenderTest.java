@@ -14,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +32,10 @@ class EnvelopeSenderTest {
 
     receive("origin@remote.example", "info@srs.example");
 
-    String sender = senderOfMailTo("target@remote.example");
+    String sender = NODE.senderOfMailTo("target@remote.example");
     assertThat(sender).matches("SRS0=\\w{6}=\\w\\w=remote.example=origin@srs.example");
     receive("", sender);
-    assertThat(senderOfMailTo("origin@remote.example")).isEmpty();
+    assertThat(NODE.senderOfMailTo("origin@remote.example")).isEmpty();
     assertThatThrownBy(() -> receive("", sender.replace("=origin", "=victim")))
         .hasMessageContaining("550");
   }
@@ -54,8 +52,8 @@ class EnvelopeSenderTest {
     new QuarantineMail(NODE.node())
         .submit("ann@club.example", "Subject: News\r\n\r\nHello\r\n", "all@club.example");
 
-    assertThat(senderOfMailTo("member@remote.example")).isEqualTo("postmaster@club.example");
-    assertThat(senderOfMailTo("guest@remote.example")).isEqualTo("ann@club.example");
+    assertThat(NODE.senderOfMailTo("member@remote.example")).isEqualTo("postmaster@club.example");
+    assertThat(NODE.senderOfMailTo("guest@remote.example")).isEqualTo("ann@club.example");
   }
 
   @Test
@@ -76,21 +74,6 @@ class EnvelopeSenderTest {
           "From: origin@remote.example\r\nSubject: Hello\r\n\r\nHello\r\n"
               .getBytes(StandardCharsets.UTF_8));
     }
-  }
-
-  private static String senderOfMailTo(String recipient) {
-    String path =
-        Awaitility.await()
-            .atMost(TIMEOUT)
-            .until(
-                () ->
-                    NODE.sink().acknowledged().stream()
-                        .filter(mail -> mail.recipients().contains(recipient))
-                        .findFirst(),
-                Optional::isPresent)
-            .orElseThrow()
-            .from();
-    return path.substring(1, path.indexOf('>'));
   }
 
   private static CliRun cli(String... words) {
