@@ -60,12 +60,15 @@ final class AttachmentExtractor implements AutoCloseable {
   /** The accounts that have more to extract, or a block to rebuild, once their queue is empty. */
   private final Set<AccountId> awaited = new HashSet<>();
 
+  /** The accounts whose last request for the backlog was not empty, so that more may follow. */
+  private final Set<AccountId> backlogged = new HashSet<>();
+
   /** The accounts whose queue has become empty since they were last polled. */
   private final Set<AccountId> finished = new HashSet<>();
 
   /**
-   * The {@link System#nanoTime} until which an account's searches wait. Each of its tasks keeps the
-   * entry, so a long backlog has one deadline.
+   * The {@link System#nanoTime} until which an account's searches wait. A backlog has one deadline
+   * for all its batches, whose tasks keep the entry from expiring.
    */
   private final Cache<AccountId, Long> searchDeadlines =
       CacheBuilder.newBuilder().expireAfterAccess(MAX_SEARCH_WAIT).maximumSize(10_000).build();
@@ -144,8 +147,11 @@ final class AttachmentExtractor implements AutoCloseable {
       queue.offer(account, messages, lane);
       if (lane == Lane.BACKLOG) {
         awaited.add(account);
+        backlogged.add(account);
       }
       notifyAll();
+    } else if (lane == Lane.BACKLOG && backlogged.remove(account)) {
+      searchDeadlines.invalidate(account);
     }
   }
 
@@ -186,6 +192,7 @@ final class AttachmentExtractor implements AutoCloseable {
   synchronized void cancel(Predicate<AccountId> isCancelled) {
     queue.removeAccounts(isCancelled);
     awaited.removeIf(isCancelled);
+    backlogged.removeIf(isCancelled);
     finished.removeIf(isCancelled);
   }
 
@@ -297,7 +304,9 @@ final class AttachmentExtractor implements AutoCloseable {
     if (!queue.remove(account, task.message()) || queue.has(account)) {
       return false;
     }
-
+    if (!backlogged.contains(account)) {
+      searchDeadlines.invalidate(account);
+    }
     finished.add(account);
     return awaited.remove(account);
   }

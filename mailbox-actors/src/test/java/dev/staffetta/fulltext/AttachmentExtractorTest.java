@@ -128,6 +128,26 @@ class AttachmentExtractorTest {
   }
 
   @Test
+  void searchesWaitAgainOnceTheLastBatchOfABacklogIsDone() {
+    for (int i = 0; i < 1024; i++) {
+      files.write(alice, ContentId.random(), List.of());
+    }
+    List<ContentId> batch = List.of(ContentId.random());
+    extractor.request(alice, batch, Lane.BACKLOG);
+    extractor.start(() -> true, () -> {});
+    awaitEmptyQueue();
+    assertThat(extractor.isWorthWaiting(alice)).as("without room").isFalse();
+
+    mailBytes.set(1 << 20);
+    extractor.request(alice, batch, Lane.RECENT);
+    awaitEmptyQueue();
+    assertThat(extractor.isWorthWaiting(alice)).as("between batches").isFalse();
+
+    extractor.request(alice, List.of(), Lane.BACKLOG);
+    assertThat(extractor.isWorthWaiting(alice)).isTrue();
+  }
+
+  @Test
   void aTextIsTruncatedSoThatItsMessageStaysIndexed() {
     ContentId message =
         put(IntStream.range(0, 90_000).mapToObj(i -> "w" + i).collect(Collectors.joining(" ")));
