@@ -36,6 +36,9 @@ final class RcptHandler {
   private static final SmtpReply RESTRICTED =
       SmtpReply.of(550, "5.7.1", "you may not post to this list");
 
+  private static final SmtpReply SEPARATE =
+      SmtpReply.of(452, "4.5.3", "send the message for this recipient in a separate transaction");
+
   private final SmtpStepBuilder step;
   private final SmtpTransaction transaction;
   private final MailAddress address;
@@ -133,8 +136,17 @@ final class RcptHandler {
   }
 
   private void accept(boolean isDuplicate) {
+    if (isDuplicate) {
+      accept(transaction);
+    } else if (transaction.isReturn()) {
+      step.emit(refusal(SEPARATE));
+    } else {
+      accept(transaction.with(address, parameters));
+    }
+  }
+
+  private void accept(SmtpTransaction updated) {
     step.emit(ACCEPTED);
-    SmtpTransaction updated = isDuplicate ? transaction : transaction.with(address, parameters);
     step.state(step.state().with(step.rules().isLmtp() ? updated.withLmtpReply(address) : updated));
   }
 
@@ -143,18 +155,17 @@ final class RcptHandler {
    * is refused after DATA, since it may be the probe of a server that verifies our SRS sender.
    */
   private void acceptBounce() {
-    if (transaction.sender().isPresent() && !transaction.asked().isEmpty()) {
+    if (transaction.asked().isEmpty()) {
+      accept(transaction.with(address, parameters).asReturn());
+    } else if (transaction.sender().isPresent()) {
       step.refuseRecipient(
           refusal(
               SmtpReply.of(
                   550, "5.7.1", "this address accepts only bounces, from the null sender")));
-    } else if (transaction.asked().isEmpty() || transaction.hasAccount(address)) {
-      accept(transaction.hasAccount(address));
+    } else if (transaction.hasAccount(address)) {
+      accept(transaction);
     } else {
-      step.emit(
-          refusal(
-              SmtpReply.of(
-                  452, "4.5.3", "send the bounce for this recipient in a separate transaction")));
+      step.emit(refusal(SEPARATE));
     }
   }
 

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param intake the progress of the message, once its first BDAT has arrived
  * @param lmtpReplies for each RCPT that LMTP accepted, even a repeated one, the recipient whose
  *     result answers it (RFC 2033 4.2); empty in SMTP
+ * @param isReturn whether the recipient is the SRS address of a forwarded message's sender
  */
 record SmtpTransaction(
     Optional<MailAddress> sender,
@@ -31,7 +32,8 @@ record SmtpTransaction(
     Map<MailAddress, ForRecipient> asked,
     int characters,
     Optional<ReceiveProgress> intake,
-    List<MailAddress> lmtpReplies) {
+    List<MailAddress> lmtpReplies,
+    boolean isReturn) {
   /**
    * The maximum total characters of all recipients: enough for 1,000 long addresses, and far more
    * than the 100 recipients of RFC 5321 4.5.3.1.8 can need.
@@ -42,19 +44,23 @@ record SmtpTransaction(
 
   static SmtpTransaction from(SmtpCommand.Mail mail) {
     return new SmtpTransaction(
-        mail.sender(), mail.parameters(), Map.of(), 0, Optional.empty(), List.of());
+        mail.sender(), mail.parameters(), Map.of(), 0, Optional.empty(), List.of(), false);
   }
 
   SmtpTransaction with(MailAddress recipient, ForRecipient rcptParameters) {
     Map<MailAddress, ForRecipient> more = new LinkedHashMap<>(asked);
     more.put(recipient, rcptParameters);
     int total = more.entrySet().stream().mapToInt(SmtpTransaction::characterCount).sum();
-    return new SmtpTransaction(sender, parameters, more, total, intake, lmtpReplies);
+    return new SmtpTransaction(sender, parameters, more, total, intake, lmtpReplies, isReturn);
   }
 
   SmtpTransaction with(ReceiveProgress newProgress) {
     return new SmtpTransaction(
-        sender, parameters, asked, characters, Optional.of(newProgress), lmtpReplies);
+        sender, parameters, asked, characters, Optional.of(newProgress), lmtpReplies, isReturn);
+  }
+
+  SmtpTransaction asReturn() {
+    return new SmtpTransaction(sender, parameters, asked, characters, intake, lmtpReplies, true);
   }
 
   /** Adds a pending LMTP reply for an already accepted recipient. */
@@ -65,7 +71,8 @@ record SmtpTransaction(
             .filter(known -> isSameAccount(known, recipient))
             .findFirst()
             .orElseThrow());
-    return new SmtpTransaction(sender, parameters, asked, characters, intake, List.copyOf(more));
+    return new SmtpTransaction(
+        sender, parameters, asked, characters, intake, List.copyOf(more), isReturn);
   }
 
   /** The number of replies to send after the end of the message. */
