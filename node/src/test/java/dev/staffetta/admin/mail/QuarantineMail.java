@@ -35,8 +35,13 @@ public record QuarantineMail(TestNode node) {
   }
 
   public void receive(String message, String... recipients) throws IOException {
+    receiveFrom(SENDER, message, recipients);
+  }
+
+  public void receiveFrom(String reversePath, String message, String... recipients)
+      throws IOException {
     try (SmtpClient smtp = new SmtpClient(node.port(ListenerService.SMTP), TIMEOUT)) {
-      smtp.send(SENDER, List.of(recipients), from(SENDER, message));
+      smtp.send(reversePath, List.of(recipients), from(SENDER, message));
     }
   }
 

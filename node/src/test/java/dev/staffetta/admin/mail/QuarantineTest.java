@@ -172,11 +172,17 @@ class QuarantineTest {
     String domain = name + ".example";
     String ann = "ann@" + domain;
     tenant(domain, "blocked-files=deliver");
+    String target = name + "@remote.example";
+    NODE.root().ok("PUT /v1/aliases/info@" + domain, "{'targets':['" + target + "']}");
+    mail.receiveFrom("origin@remote.example", "Subject: Forwarded\r\n\r\n", "info@" + domain);
+    String returnAddress = NODE.senderOfMailTo(target);
     CLAMD.setVirusReply(reply);
     try {
       mail.receive(virus("Unscanned"), ann);
       assertThatThrownBy(() -> mail.submit(ann, virus("Sent"), TenantNodeFixture.DEFERRED))
-          .hasMessageContaining("550 5.7.1", "cannot check the whole message");
+          .hasMessageContainingAll("550 5.7.1", "cannot check the whole message");
+      assertThatThrownBy(() -> mail.receiveFrom("", virus("Returned"), returnAddress))
+          .hasMessageContainingAll("550 5.7.1", "cannot check the whole message");
     } finally {
       CLAMD.setVirusReply(MalwareSamples.VIRUS_NAME + " FOUND");
     }
