@@ -48,21 +48,22 @@ final class PublishRetrier {
 
   /** Never fails: an event that cannot be stored is counted. */
   CompletionStage<Void> run(Supplier<CompletionStage<Void>> publish) {
-    if (!permits.tryAcquire()) {
-      meters.countUnstored();
-      return Stages.done();
-    }
-    CompletableFuture<Void> stored = new CompletableFuture<>();
-    attempt(publish, Duration.ZERO, stored);
-    return stored.handle(
-        (done, failure) -> {
-          permits.release();
-          if (failure != null) {
-            meters.countUnstored();
-            log.debug("Cannot store a webhook event", failure);
-          }
-          return null;
-        });
+    return attempt(publish)
+        .exceptionallyCompose(
+            failure -> {
+              if (!permits.tryAcquire()) {
+                return CompletableFuture.failedStage(failure);
+              }
+              CompletableFuture<Void> stored = new CompletableFuture<>();
+              retry(publish, Duration.ZERO, stored);
+              return stored.whenComplete((done, last) -> permits.release());
+            })
+        .exceptionally(
+            failure -> {
+              meters.countUnstored();
+              log.debug("Cannot store a webhook event", failure);
+              return null;
+            });
   }
 
   static CompletionStage<Void> waitBriefly(CompletionStage<?> stage) {
@@ -72,12 +73,16 @@ final class PublishRetrier {
         .completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void attempt(
+  private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> publish) {
+    return Stages.done().thenComposeAsync(start -> publish.get(), executor);
+  }
+
+  private void retry(
       Supplier<CompletionStage<Void>> publish, Duration waited, CompletableFuture<Void> stored) {
     Duration pause = Comparators.max(MIN_PAUSE, Comparators.min(MAX_PAUSE, waited.dividedBy(10)));
     var unused =
         Stages.done()
-            .thenComposeAsync(start -> publish.get(), executor)
+            .thenComposeAsync(paused -> attempt(publish), timer.apply(pause))
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
@@ -85,7 +90,7 @@ final class PublishRetrier {
                   } else if (waited.compareTo(MAX_AGE) >= 0) {
                     stored.completeExceptionally(failure);
                   } else {
-                    timer.apply(pause).execute(() -> attempt(publish, waited.plus(pause), stored));
+                    retry(publish, waited.plus(pause), stored);
                   }
                 });
   }

@@ -219,6 +219,19 @@ class WebhookBacklogTest {
   }
 
   @Test
+  void eventsThatWaitForOnePartitionKeepNoOthersOut() {
+    PublishRetrier retrier = new PublishRetrier(Runnable::run, meters, pause -> never -> {});
+    for (int i = 0; i < 10_000; i++) {
+      var unused = retrier.run(() -> CompletableFuture.failedStage(new TimeoutException()));
+    }
+
+    await(retrier.run(() -> publish("1", WebhookEvent.Type.SENDER_HELD)));
+
+    drain();
+    assertThat(sent).hasSize(1);
+  }
+
+  @Test
   void aNewTenantGetsNoEventsAboutTheFormerTenantsMail() {
     DomainRemovals removals = new DomainRemovals(store);
     await(
