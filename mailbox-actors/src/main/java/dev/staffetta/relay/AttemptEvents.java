@@ -50,8 +50,8 @@ final class AttemptEvents {
    * Records the bounces whose report is still due. An item with mail to send does not wait for
    * that.
    */
-  CompletionStage<Void> recordBounces(QueueItem item) {
-    return Stages.each(
+  CompletionStage<?> recordBounces(QueueItem item) {
+    return Stages.map(
         item.recipients().stream()
             .filter(
                 recipient ->

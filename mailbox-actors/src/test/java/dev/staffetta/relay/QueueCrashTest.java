@@ -100,6 +100,25 @@ class QueueCrashTest {
     queues.eventually(() -> assertThat(queues.items()).isEmpty());
   }
 
+  @Test
+  void theRecorderRetriesTheBounceOfAMessageThatHasRecipientsLeft() {
+    List<Boolean> retriedByQueue = new CopyOnWriteArrayList<>();
+    queues.events.recordWith(
+        (event, isRetried) -> {
+          retriedByQueue.add(isRetried);
+          return CompletableFuture.completedStage(null);
+        });
+    queues.servers.results.put("bob@one.example", () -> Result.PERMANENT);
+    queues.servers.results.put("carol@one.example", () -> Result.TEMPORARY);
+
+    assertThat(
+            queues.send(
+                queues.start(), List.of("bob@one.example", "carol@one.example"), queues.message()))
+        .isTrue();
+
+    queues.eventually(() -> assertThat(retriedByQueue).containsExactly(false));
+  }
+
   /** The repeated DSN has the same identity, so that it can be deduplicated. */
   @Test
   void dsnInFlightDuringAQueueRestartIsResentOnceWithTheSameId() {

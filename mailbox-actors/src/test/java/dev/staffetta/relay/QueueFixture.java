@@ -211,6 +211,11 @@ final class QueueFixture implements AutoCloseable {
 
   /** Enqueues a given message, which may be a duplicate. */
   boolean send(ActorRef<RelayQueueCommand> queue, String recipient, SpooledMessage message) {
+    return send(queue, List.of(recipient), message);
+  }
+
+  /** The recipients share a domain. */
+  boolean send(ActorRef<RelayQueueCommand> queue, List<String> recipients, SpooledMessage message) {
     Optional<SmallContent> small = TestStores.await(contents.write(RelayQueue.owner(ID), message));
     QueueItem item =
         QueueItem.accepted(
@@ -218,9 +223,9 @@ final class QueueFixture implements AutoCloseable {
             message.size(),
             "<m@example.com>",
             new OutboundEnvelope(
-                recipient.substring(recipient.indexOf('@') + 1),
+                recipients.get(0).substring(recipients.get(0).indexOf('@') + 1),
                 Optional.of(RelayFixture.ALICE),
-                List.of(RelayFixture.address(recipient)),
+                recipients.stream().map(RelayFixture::address).toList(),
                 EnvelopeOptions.NONE,
                 clock.instant()));
     EntityReply<Done> answer =
