@@ -55,7 +55,7 @@ final class AttachmentExtractor implements AutoCloseable {
   private final IndexErrorLogger errorLogger =
       new IndexErrorLogger(LoggerFactory.getLogger(AttachmentExtractor.class));
   private final boolean hasOwnCore = MachineDefaults.ofProcess().hasCoreForIndexer();
-  private final ExtractionQueue queue = new ExtractionQueue();
+  private final ExtractionQueue queue;
 
   /** The accounts that have more to extract, or a block to rebuild, once their queue is empty. */
   private final Set<AccountId> awaited = new HashSet<>();
@@ -85,11 +85,13 @@ final class AttachmentExtractor implements AutoCloseable {
       AttachmentTextFiles files,
       ToLongFunction<AccountId> mailBytes,
       ContentStore contents,
+      ExtractionQueue queue,
       Duration idleTimeout,
       MeterRegistry meters) {
     this.isEnabled = isEnabled;
     this.files = files;
     this.quota = new AttachmentTextQuota(files, mailBytes);
+    this.queue = queue;
     this.idleTimeout = idleTimeout;
     this.reader = new AttachmentReader(contents, process, meters);
     Gauge.builder("staffetta.search.extractor.queued", queue::size)
@@ -151,6 +153,13 @@ final class AttachmentExtractor implements AutoCloseable {
       }
       notifyAll();
     } else if (lane == Lane.BACKLOG && backlogged.remove(account)) {
+      resetSearchDeadline(account);
+    }
+  }
+
+  /** A gap between bursts of slow files earns no new deadline. */
+  private void resetSearchDeadline(AccountId account) {
+    if (!queue.hasSlowFiles(account)) {
       searchDeadlines.invalidate(account);
     }
   }
@@ -305,7 +314,7 @@ final class AttachmentExtractor implements AutoCloseable {
       return false;
     }
     if (!backlogged.contains(account)) {
-      searchDeadlines.invalidate(account);
+      resetSearchDeadline(account);
     }
     finished.add(account);
     return awaited.remove(account);

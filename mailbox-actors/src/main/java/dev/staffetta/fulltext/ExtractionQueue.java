@@ -133,6 +133,10 @@ final class ExtractionQueue {
     return recent.containsKey(account) || backlog.containsKey(account);
   }
 
+  boolean hasSlowFiles(AccountId account) {
+    return rank(account) > 0;
+  }
+
   List<ContentId> of(AccountId account) {
     return Stream.of(recent, backlog)
         .flatMap(lane -> lane.getOrDefault(account, Set.of()).stream())

@@ -95,6 +95,7 @@ public final class ReplicaTextIndex implements TextIndex, AutoCloseable {
             new AttachmentTextFiles(files, blockStore::attachmentFolder, blockStore::markChanged),
             account -> usedBytes(store, account),
             contents,
+            new ExtractionQueue(),
             AttachmentExtractor.IDLE_TIMEOUT,
             meters);
     MessageIndexer indexer = new MessageIndexer(contents, attachments::read, admission::isFlooded);

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AttachmentExtractorTest {
   @TempDir Path directory;
@@ -37,6 +39,7 @@ class AttachmentExtractorTest {
   private final AccountId alice = mail.addAccount("alice@example.com", "secret");
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final AtomicLong mailBytes = new AtomicLong();
+  private final ExtractionQueue queue = new ExtractionQueue();
   private AttachmentTextFiles files;
   private AttachmentExtractor extractor;
 
@@ -50,6 +53,7 @@ class AttachmentExtractorTest {
             files,
             account -> mailBytes.get(),
             mail.contents(),
+            queue,
             Duration.ofMillis(50),
             meters);
   }
@@ -127,8 +131,10 @@ class AttachmentExtractorTest {
     assertThat(directory.toFile().list()).hasSize(10);
   }
 
-  @Test
-  void searchesWaitAgainOnceTheLastBatchOfABacklogIsDone() {
+  @ParameterizedTest
+  @CsvSource({"0, true", "20, false"})
+  void searchesWaitAgainAfterABacklogUnlessFilesHaveBeenSlow(int usedSeconds, boolean waits) {
+    queue.charge(alice, Lane.RECENT, Duration.ofSeconds(usedSeconds));
     for (int i = 0; i < 1024; i++) {
       files.write(alice, ContentId.random(), List.of());
     }
@@ -144,7 +150,11 @@ class AttachmentExtractorTest {
     assertThat(extractor.isWorthWaiting(alice)).as("between batches").isFalse();
 
     extractor.request(alice, List.of(), Lane.BACKLOG);
-    assertThat(extractor.isWorthWaiting(alice)).isTrue();
+    assertThat(extractor.isWorthWaiting(alice)).isEqualTo(waits);
+
+    extractor.request(alice, batch, Lane.RECENT);
+    awaitEmptyQueue();
+    assertThat(extractor.isWorthWaiting(alice)).as("after new mail").isEqualTo(waits);
   }
 
   @Test
