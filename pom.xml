@@ -18,7 +18,7 @@
 
   <!-- Every version of the build stands here and nowhere else. -->
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
@@ -29,61 +29,61 @@
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb-java.version>0.12</leveldb-java.version>
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
-    <zstd.version>1.6.0-1</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <snappy-java.version>0.5</snappy-java.version>
     <guava.version>33.8.0-jre</guava.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <jsoup.version>1.24.1</jsoup.version>
-    <ical4j.version>4.4.0</ical4j.version>
+    <ical4j.version>4.5.2</ical4j.version>
     <ez-vcard.version>0.12.2</ez-vcard.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <commons-io.version>2.21.0</commons-io.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <pdfbox.version>3.0.8</pdfbox.version>
-    <poi.version>5.5.1</poi.version>
-    <xz.version>1.12</xz.version>
+    <poi.version>6.0.1</poi.version>
+    <xz.version>1.13</xz.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
+    <unboundid-ldapsdk.version>7.0.7</unboundid-ldapsdk.version>
     <acme4j.version>4.0.0</acme4j.version>
     <webauthn4j.version>0.32.0.RELEASE</webauthn4j.version>
-    <httpcore5.version>5.4.4</httpcore5.version>
+    <httpcore5.version>5.5.1</httpcore5.version>
     <jose4j.version>0.9.7</jose4j.version>
     <zxcvbn.version>1.9.0</zxcvbn.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <lit-html.version>3.3.3</lit-html.version>
     <dompurify.version>3.4.15</dompurify.version>
     <tink.version>1.24.0</tink.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
 
     <junit.version>5.14.5</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <angus-mail.version>2.0.5</angus-mail.version>
-    <jdkim.version>0.5</jdkim.version>
+    <jdkim.version>0.6.1</jdkim.version>
     <commons-net.version>3.13.0</commons-net.version>
-    <selenium.version>4.53.0</selenium.version>
-    <axe-core.version>4.11.1</axe-core.version>
+    <selenium.version>4.55.0</selenium.version>
+    <axe-core.version>4.14.1</axe-core.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <spotless.version>3.11.0</spotless.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>1.36.1</google-java-format.version>
+    <spotless.version>3.12.0</spotless.version>
     <protobuf-plugin.version>0.6.1</protobuf-plugin.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
-    <surefire.version>3.5.6</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
@@ -91,8 +91,8 @@
     <deploy-plugin.version>3.2.0</deploy-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
-    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <jdeb.version>1.15</jdeb.version>
@@ -100,16 +100,18 @@
 
     <!-- A test's JVM lives for a few minutes, beside others on two cores: it must start quickly and stay small.
          With C1 alone the code cache would have 48 MB, which a long test of a cluster fills.
-         Netty protects its in-memory key stores with PBKDF2, which is slow without C2's intrinsics. -->
-    <test.jvm.arguments>-Xmx${test.heap} -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.arguments>
+         Netty protects its in-memory key stores with PBKDF2, which is slow without C2's intrinsics.
+         The last three options are the launcher's. -->
+    <test.jvm.arguments>-Xmx${test.heap} -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm.arguments>
     <test.heap>1g</test.heap>
     <!-- Classes tested side by side, each in a JVM of its own. Slow tests wait half of their time, so they get more. -->
     <test.forks>2</test.forks>
     <!-- Each module lists its slow tests. A plain build runs the others, and the profile 'full' these; -Dtest overrides both. -->
     <test.includes/>
     <test.excludes>src/test/slow-tests.txt</test.excludes>
-    <!-- The paths that the format check and Error Prone look at. .ci/static-checks narrows it. -->
+    <!-- The paths that the format check looks at, and those that Error Prone skips. .ci/static-checks sets both. -->
     <spotlessFiles>.*</spotlessFiles>
+    <errorprone.skipped>nothing</errorprone.skipped>
     <!-- A JUnit tag whose tests are left out. CI sets it to 'release', and qualify to '!release'. No test has the tag 'nothing'. -->
     <test.skipped-tag>nothing</test.skipped-tag>
   </properties>
@@ -338,8 +340,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -351,7 +353,8 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
+            <!-- The code that protoc generates falls through cases. Error Prone checks ours for that. -->
+            <arg>-Xlint:all,-processing,-serial,-try,-classfile,-fallthrough</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
@@ -382,7 +385,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*|(?!${spotlessFiles}$).*</arg>
+                <!-- The checks that are off concern style alone. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:ExposedPrivateType:OFF -Xep:BoxingComparator:OFF -XepExcludedPaths:.*/target/generated-.*|${errorprone.skipped}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -18,8 +18,6 @@ updates:
       # jqwik 1.9 is built for JUnit 5.
       - dependency-name: org.junit:junit-bom
         update-types: ["version-update:semver-major"]
-      # Newer versions do not run on Java 17.
-      - dependency-name: com.google.errorprone:error_prone_core
 
   - package-ecosystem: npm
     directory: /.ci

@@ -26,15 +26,22 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install the JDK
+      - name: Install the basic tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps python3 unzip
+          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 procps python3 unzip
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
           persist-credentials: false
-      # For SeaweedFS and Java 25.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      # For SeaweedFS.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

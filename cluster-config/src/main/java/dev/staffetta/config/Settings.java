@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import java.net.MalformedURLException;
+import java.net.URI;
 import java.net.URL;
 
 /**
@@ -114,7 +115,7 @@ public record Settings(
     String classFile = Settings.class.getName().replace('.', '/') + ".class";
     URL classUrl = Settings.class.getResource("/" + classFile);
     try {
-      return new URL(classUrl.toString().replace(classFile, "reference.conf"));
+      return URI.create(classUrl.toString().replace(classFile, "reference.conf")).toURL();
     } catch (MalformedURLException e) {
       throw new IllegalStateException("no reference.conf beside " + classUrl, e);
     }

@@ -159,11 +159,8 @@ public final class Staffetta implements Runnable {
   private static void addCommands(CommandLine commandLine, List<Class<?>> commands) {
     commands.forEach(commandLine::addSubcommand);
     addHelpHint(commandLine);
-    // Share one method reference: with a second one to the same method, Java 17 crashes when
-    // 'prepare' has it archive the startup classes.
-    CommandLine.ITypeConverter<Integer> intConverter = Staffetta::parseInteger;
-    commandLine.registerConverter(int.class, intConverter);
-    commandLine.registerConverter(Integer.class, intConverter);
+    commandLine.registerConverter(int.class, Staffetta::parseInteger);
+    commandLine.registerConverter(Integer.class, Staffetta::parseInteger);
     // The package's wrapper leaves the caller's directory, which its user may be unable to enter.
     Path caller = Path.of(System.getenv().getOrDefault("STAFFETTA_WORKING_DIRECTORY", ""));
     commandLine.registerConverter(Path.class, caller::resolve);

@@ -17,7 +17,6 @@ import org.slf4j.Marker;
  * line is recognized by the session or the domain that it names.
  */
 final class ScratchLogFilter extends TurboFilter implements AutoCloseable {
-  /** One group for the whole process, as Java 17 never collects a thread group. */
   static final ThreadGroup THREADS = new ThreadGroup(WarmUp.NAME);
 
   /** The id of a session or of one of its messages, or an address. */
@@ -58,9 +57,7 @@ final class ScratchLogFilter extends TurboFilter implements AutoCloseable {
   private static boolean isScratch(Thread thread) {
     String name = thread.getName();
     return name.startsWith(WarmUp.NAME)
-        || (THREADS.equals(thread.getThreadGroup())
-            && !name.startsWith("ForkJoinPool.commonPool")
-            && !name.startsWith("CompletableFutureDelayScheduler"));
+        || (THREADS.equals(thread.getThreadGroup()) && !name.startsWith("ForkJoinPool.commonPool"));
   }
 
   private static boolean namesScratch(Object argument) {

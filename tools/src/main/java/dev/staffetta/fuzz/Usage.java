@@ -28,7 +28,7 @@ record Usage(Duration cpuTime, long allocatedBytes) {
     Map<Long, Usage> usage = new HashMap<>();
     for (int i = 0; i < count; i++) {
       if (isMeasured(threads[i].getName(), Thread.currentThread())) {
-        long id = threads[i].getId();
+        long id = threads[i].threadId();
         usage.put(
             id,
             new Usage(

@@ -31,7 +31,7 @@ class RatisVoteLockTest {
               .build();
       var vote = new FutureTask<>(() -> group.getRaftServer().requestVote(request));
       Thread voter = new Thread(vote);
-      long holder = Thread.currentThread().getId();
+      long holder = Thread.currentThread().threadId();
 
       synchronized (group) {
         voter.start();
@@ -44,7 +44,7 @@ class RatisVoteLockTest {
   }
 
   private static boolean isBlockedBy(Thread thread, long holder) {
-    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
     return info != null && info.getLockOwnerId() == holder;
   }
 }

@@ -32,7 +32,7 @@ public final class TerminalPrompter {
   }
 
   /** This process's terminal, if it has one. */
-  @SuppressWarnings("SystemConsoleNull") // The launcher sets jdk.console to the old behaviour.
+  @SuppressWarnings("SystemConsoleNull") // Java 25 has no console without a terminal.
   public static Optional<Terminal> terminal() {
     return Optional.ofNullable(System.console()).map(TerminalPrompter::terminal);
   }
