@@ -64,6 +64,9 @@ public final class DmarcReportParser {
     // The JDK compares each namespace declaration with all before it, and limits only attributes.
     factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, false);
     factory.setProperty("jdk.xml.elementAttributeLimit", MAX_ATTRIBUTES);
+    // The JDK counts &amp; and &lt; against a small default.
+    factory.setProperty("jdk.xml.totalEntitySizeLimit", 0);
+    factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
     try {
       XMLStreamReader xml =
           factory.createXMLStreamReader(new SizeLimitedInputStream(decompress(in), MAX_BYTES));

@@ -122,6 +122,12 @@ class DmarcReportParserTest {
   }
 
   @Test
+  void escapedCharactersCountOnlyTowardsTheSizeOfAReport() throws Exception {
+    String escaped = SAMPLE.replace("never", "&lt;".repeat(200_000));
+    assertThat(read(octets(escaped))).isEqualTo(read(octets(SAMPLE)));
+  }
+
+  @Test
   void theExampleOfTheRfcIsRead() throws Exception {
     AggregateReport report = read(octets(SAMPLE));
     assertThat(report.header().policy().domain()).isEqualTo("example.com");
