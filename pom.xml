@@ -386,7 +386,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- The checks that are off concern style alone. -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:ExposedPrivateType:OFF -Xep:BoxingComparator:OFF -XepExcludedPaths:.*/target/generated-.*|${errorprone.skipped}</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:ExposedPrivateType:OFF -Xep:BoxingComparator:OFF -Xep:RefactorSwitch:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -XepExcludedPaths:.*/target/generated-.*|${errorprone.skipped}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -118,7 +118,7 @@ final class ClientBehaviorTracker {
    */
   CompletionStage<Optional<Rejection>> deferral(Arrival arrival, List<MailAddress> recipients) {
     InetAddress client = arrival.client();
-    if (greylist == GreylistLookup.NONE || client.isLoopbackAddress()) {
+    if (greylist.equals(GreylistLookup.NONE) || client.isLoopbackAddress()) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return misconduct(client)
@@ -166,7 +166,7 @@ final class ClientBehaviorTracker {
 
   /** Records an offence, and returns the client's tarpit delay. */
   Duration recordOffence(InetAddress client) {
-    boolean isDisabled = maxDelay.isZero() && greylist == GreylistLookup.NONE;
+    boolean isDisabled = maxDelay.isZero() && greylist.equals(GreylistLookup.NONE);
     if (isDisabled || client.isLoopbackAddress()) {
       return Duration.ZERO;
     }

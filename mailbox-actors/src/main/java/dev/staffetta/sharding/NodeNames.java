@@ -41,19 +41,20 @@ public final class NodeNames {
   public static Optional<Member> member(CurrentClusterState state, String node) {
     return StreamSupport.stream(state.getMembers().spliterator(), false)
         .filter(member -> of(member).equals(node))
-        .filter(member -> member.status() != MemberStatus.removed())
+        .filter(member -> !member.status().equals(MemberStatus.removed()))
         .max(NEWEST_LAST);
   }
 
   /** The {@link #member} of every node name. */
   public static Map<String, Member> members(CurrentClusterState state) {
     return StreamSupport.stream(state.getMembers().spliterator(), false)
-        .filter(member -> member.status() != MemberStatus.removed())
+        .filter(member -> !member.status().equals(MemberStatus.removed()))
         .collect(
             Collectors.toMap(NodeNames::of, member -> member, BinaryOperator.maxBy(NEWEST_LAST)));
   }
 
   private static boolean isLeaving(Member member) {
-    return member.status() == MemberStatus.down() || member.status() == MemberStatus.exiting();
+    return member.status().equals(MemberStatus.down())
+        || member.status().equals(MemberStatus.exiting());
   }
 }

@@ -105,9 +105,9 @@ public final class SessionActors {
       var unused = result.whenComplete((value, failure) -> timer.cancel());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Actor systems with the same name are equal.
     private synchronized void spawn() {
       ActorSystem<?> member = membership.current();
-      // Compare by identity, because actor systems with the same name are equal.
       if (!openHandles.contains(this)
           || spawnedIn.filter(earlier -> earlier == member).isPresent()) {
         return;

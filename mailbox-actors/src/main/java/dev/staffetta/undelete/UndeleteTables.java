@@ -186,7 +186,7 @@ public final class UndeleteTables {
   }
 
   private static <T extends MessageLite> ValueCodec<T> proto(Parser<T> parser) {
-    return ValueCodec.of(T::toByteArray, bytes -> StoredValues.parse(parser, bytes));
+    return ValueCodec.of(MessageLite::toByteArray, bytes -> StoredValues.parse(parser, bytes));
   }
 
   private static byte[] encodeNumbers(Set<Long> numbers) {

@@ -27,7 +27,7 @@ class ClusterMembershipTest {
       cluster.prepareForFullClusterShutdown();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> status(cluster.state()) != MemberStatus.up());
+          .until(() -> !status(cluster.state()).equals(MemberStatus.up()));
 
       assertThat(status(membership.state())).isNotEqualTo(MemberStatus.up());
     } finally {

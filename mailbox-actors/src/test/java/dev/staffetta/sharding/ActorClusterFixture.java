@@ -66,7 +66,7 @@ public final class ActorClusterFixture {
     cluster.manager().tell(Join.create(Cluster.get(first).selfMember().address()));
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> cluster.selfMember().status() == MemberStatus.up());
+        .until(() -> cluster.selfMember().status().equals(MemberStatus.up()));
   }
 
   /** Three nodes, {@code node1} to {@code node3}, up. */

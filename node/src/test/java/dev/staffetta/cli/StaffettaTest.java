@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.staffetta.node.NodeDirectory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -196,7 +197,7 @@ class StaffettaTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-8,", "UTF-16,", "UTF-16LE,", "UTF-16BE,", "windows-1252,", "IBM850,IBM850"})
-  void aCsvFileIsImportedInItsOwnEncoding(String charset, String told) throws Exception {
+  void aCsvFileIsImportedInItsOwnEncoding(Charset charset, String told) throws Exception {
     node.run("domain", "add", "example.com");
     String csv =
         "E-Mail;Passwort\r\nalice@example.com;Viele Grüße\r\nbob@example.com;plain text\r\n";

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Cluster formation, and rejoining after failures. */
 @Tag("cluster")
 @Tag("release")
+@SuppressWarnings("ReferenceEquality") // Actor systems with the same name are equal.
 class MultiNodeFormationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String FEW_PARTITIONS = "staffetta.store.partitions = 2\n";

@@ -43,7 +43,7 @@ final class ManageSieveSession
 
   @Override
   public boolean isClosed(ManageSieveState state) {
-    return state.reading() == ManageSieveInputHandler.OVER;
+    return ManageSieveInputHandler.OVER.equals(state.reading());
   }
 
   /** The input for a frame from the client. */

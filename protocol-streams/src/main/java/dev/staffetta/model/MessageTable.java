@@ -170,6 +170,7 @@ public final class MessageTable {
   }
 
   /** Returns a copy without rows, which loads them from a source. */
+  @SuppressWarnings("ReferenceEquality")
   public MessageTable unloaded(SegmentSource source) {
     MessageSegment[] result = segments.clone();
     for (int i = 0; i < result.length; i++) {

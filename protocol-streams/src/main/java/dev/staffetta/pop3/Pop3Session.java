@@ -40,7 +40,7 @@ final class Pop3Session
 
   @Override
   public boolean isClosed(Pop3State state) {
-    return state.reading() == Pop3InputHandler.OVER;
+    return Pop3InputHandler.OVER.equals(state.reading());
   }
 
   /** The input for a frame from the client. */

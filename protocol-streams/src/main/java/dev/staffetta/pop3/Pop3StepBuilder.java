@@ -78,7 +78,7 @@ final class Pop3StepBuilder
    * text is sent only if a command is waiting for its reply.
    */
   void closeFromServer(String textIfReplyPending) {
-    if (state().reading() == Pop3InputHandler.NOTHING) {
+    if (Pop3InputHandler.NOTHING.equals(state().reading())) {
       end(Optional.of(Pop3ResponseCode.SYS_TEMP), textIfReplyPending);
     } else {
       close();

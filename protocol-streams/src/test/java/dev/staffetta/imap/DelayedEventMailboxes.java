@@ -79,7 +79,7 @@ final class DelayedEventMailboxes implements Mailboxes {
         return open.recentFrom();
       }
 
-      /** Catches up on all delayed or dropped events. */
+      // Catches up on all delayed or dropped events.
       @Override
       public void refresh() {
         late.events().clear();

@@ -226,7 +226,8 @@ final class PeerLink {
                   if (lookupFailure == null) {
                     connect(hostAddress, connected);
                   } else {
-                    failAttempt(attempt -> attempt.connected == connected, notFound(lookupFailure));
+                    failAttempt(
+                        attempt -> attempt.connected.equals(connected), notFound(lookupFailure));
                   }
                 });
     return isFailing ? unreachable() : connected;
@@ -258,7 +259,7 @@ final class PeerLink {
       attempt = bootstrap.connect(hostAddress, target.getPort());
     } catch (RejectedExecutionException e) {
       failAttempt(
-          candidate -> candidate.connected == connected,
+          candidate -> candidate.connected.equals(connected),
           new IOException("the node is stopping", e));
       return;
     }

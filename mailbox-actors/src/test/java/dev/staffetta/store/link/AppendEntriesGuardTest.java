@@ -26,6 +26,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Test;
 
 /** Uses a fake Raft server whose append replies the test releases. */
+@SuppressWarnings("ReferenceEquality") // A proxy's equals is implemented here.
 class AppendEntriesGuardTest {
   private static final RaftRpcRequestProto HEAD =
       RaftRpcRequestProto.newBuilder()

@@ -3,6 +3,7 @@ package dev.staffetta.migrate.source;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.staffetta.migrate.source.MailSource.Item;
@@ -144,7 +145,7 @@ final class SourceReading {
         "BOM", ("\uFEFF" + text).getBytes(UTF_8),
         "UTF-16LE", ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(UTF_16LE),
         "UTF-16BE without BOM", text.getBytes(UTF_16BE),
-        "UTF-32", ("\uFEFF" + text).getBytes("UTF-32LE"),
+        "UTF-32", ("\uFEFF" + text).getBytes(UTF_32LE),
         "gzip", compressed.toByteArray());
   }
 

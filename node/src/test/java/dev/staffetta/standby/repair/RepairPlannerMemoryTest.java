@@ -53,7 +53,7 @@ class RepairPlannerMemoryTest {
   }
 
   /** Many accounts have been renamed, and have received a copy of a message. */
-  record LargeCut(@Override Path scratchDirectory) implements CutHistory {
+  record LargeCut(Path scratchDirectory) implements CutHistory {
     public static void main(String[] arguments) {
       Map<Table<?, ?>, Integer> rows = new ConcurrentHashMap<>();
       RepairPlanner.plan(

@@ -38,6 +38,7 @@ import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.RemoteReplica;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,7 +204,9 @@ class MessageSearcherTest {
   void textsAreDecodedWhateverTheirEncodingAndCharset(String charset, String encoding)
       throws Exception {
     mail.setChunkSize(333);
-    byte[] text = (FILLER + "Gr\u00fc\u00dfe aus " + "M\u00fcnchen ".repeat(30)).getBytes(charset);
+    byte[] text =
+        (FILLER + "Gr\u00fc\u00dfe aus " + "M\u00fcnchen ".repeat(30))
+            .getBytes(Charset.forName(charset));
     String body =
         switch (encoding) {
           case "base64" -> Base64.getMimeEncoder().encodeToString(text);

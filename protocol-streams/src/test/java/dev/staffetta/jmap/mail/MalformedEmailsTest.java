@@ -191,7 +191,7 @@ class MalformedEmailsTest {
     JsonNode forwarded = parsed.get("parsed").iterator().next();
     assertThat(forwarded.get("subject").textValue()).isEqualTo("inner");
     assertThat(forwarded.at("/bodyValues/1/value").textValue()).isEqualTo("G\u00e4rten\n");
-    assertThat(alice.memory().content(alice.folder("INBOX"), 2).decodeString("UTF-8"))
+    assertThat(alice.memory().content(alice.folder("INBOX"), 2).utf8String())
         .contains("Content-Transfer-Encoding: 8bit\r\n\r\nSubject: inner\r\n\r\nG\u00e4rten\r\n");
   }
 

@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis.relay;
 
+import com.google.errorprone.annotations.FormatMethod;
 import dev.staffetta.nemesis.fault.ClusterAdmin;
 import dev.staffetta.nemesis.fault.ProcessCluster;
 import dev.staffetta.nemesis.relay.RelayVerdict.Duplicates;
@@ -320,6 +321,7 @@ public final class RelayLoad implements AutoCloseable {
     return nanos / 1e9;
   }
 
+  @FormatMethod
   private static String format(String text, Object... values) {
     return String.format(Locale.ROOT, text, values);
   }
