@@ -2,11 +2,11 @@ package dev.staffetta.jmap.mail;
 
 import dev.staffetta.jmap.JmapCallContext;
 import dev.staffetta.jmap.SetErrorException;
-import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Rights;
 import dev.staffetta.model.UidSet;
+import dev.staffetta.ports.DelegatingMessage;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import java.time.Instant;
@@ -68,32 +68,7 @@ record EmailSaver(JmapCallContext context, long maxSizeInBytes, Optional<Content
     return id.<SpooledMessage>map(content -> new Renamed(content, message)).orElse(message);
   }
 
-  private record Renamed(ContentId content, SpooledMessage message) implements SpooledMessage {
-    @Override
-    public long size() {
-      return message.size();
-    }
-
-    @Override
-    public MessageSummary summary() {
-      return message.summary();
-    }
-
-    @Override
-    public Source<ByteString, NotUsed> bytes() {
-      return message.bytes();
-    }
-
-    @Override
-    public Optional<ByteString> inMemory() {
-      return message.inMemory();
-    }
-
-    @Override
-    public void release() {
-      message.release();
-    }
-  }
+  private record Renamed(ContentId content, SpooledMessage message) implements DelegatingMessage {}
 
   private CompletionStage<Done> append(Spool.Writer writer, ByteString chunk) {
     if (writer.size() + chunk.size() > maxSizeInBytes) {

@@ -6,14 +6,13 @@ import dev.staffetta.mime.MessageSummary;
 import dev.staffetta.mime.SevenBitEncoder;
 import dev.staffetta.mime.SevenBitEncodingPlan;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.ports.DelegatingMessage;
 import dev.staffetta.ports.Spool;
 import dev.staffetta.ports.SpooledMessage;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -77,41 +76,16 @@ final class LongLineEncoder {
   }
 
   /** A re-encoded message that keeps the id already reported to the sender. */
-  private record Encoded(SpooledMessage original, SpooledMessage encoded)
-      implements SpooledMessage {
+  private record Encoded(SpooledMessage original, SpooledMessage message)
+      implements DelegatingMessage {
     @Override
     public ContentId content() {
       return original.content();
     }
 
     @Override
-    public long size() {
-      return encoded.size();
-    }
-
-    @Override
-    public MessageSummary summary() {
-      return encoded.summary();
-    }
-
-    @Override
-    public Source<ByteString, NotUsed> bytes() {
-      return encoded.bytes();
-    }
-
-    @Override
-    public Optional<ByteString> inMemory() {
-      return encoded.inMemory();
-    }
-
-    @Override
-    public Optional<BodyFile> bodyFile() {
-      return encoded.bodyFile();
-    }
-
-    @Override
     public void release() {
-      encoded.release();
+      message.release();
       original.release();
     }
   }
