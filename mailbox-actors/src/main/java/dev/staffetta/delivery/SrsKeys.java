@@ -63,7 +63,7 @@ public final class SrsKeys {
                   Refusal.of(failure).getMessage());
               return "";
             })
-        .thenApply(SrsKeys::rewriter);
+        .thenApply(SrsRewriter::new);
   }
 
   /** Reads the store only if one of the addresses has the form of an SRS address. */
@@ -79,11 +79,11 @@ public final class SrsKeys {
                 key.isEmpty()
                     ? generated.currentOrLastKnown()
                     : CompletableFuture.completedStage(key))
-        .thenApply(SrsKeys::rewriter);
+        .thenApply(SrsRewriter::new);
   }
 
   CompletionStage<SrsRewriter> withoutStore() {
-    return CompletableFuture.completedStage(rewriter(configured));
+    return CompletableFuture.completedStage(new SrsRewriter(configured));
   }
 
   /** Of keys that several nodes generate at once, the first is kept. */
@@ -91,9 +91,5 @@ public final class SrsKeys {
     return generated
         .change(key -> key.isEmpty() ? RandomSecret.token() : key)
         .thenCompose(stored -> generated.current());
-  }
-
-  private static SrsRewriter rewriter(String key) {
-    return new SrsRewriter(key, () -> true);
   }
 }

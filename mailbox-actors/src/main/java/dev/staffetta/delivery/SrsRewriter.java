@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -26,7 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
  * server that rewrote it.
  */
 public final class SrsRewriter {
-  static final SrsRewriter NONE = new SrsRewriter("", () -> true);
+  static final SrsRewriter NONE = new SrsRewriter("");
 
   private static final String PREFIX = "SRS0=";
   private static final String SRS1_PREFIX = "SRS1=";
@@ -50,15 +49,12 @@ public final class SrsRewriter {
   private static final int MAX_LOCAL_PART = 64;
 
   private final String key;
-  private final BooleanSupplier bindsDomain;
 
   /**
    * @param key the same on all nodes; empty: nothing is rewritten
-   * @param bindsDomain whether all nodes can verify a hash that covers our domain
    */
-  public SrsRewriter(String key, BooleanSupplier bindsDomain) {
+  public SrsRewriter(String key) {
     this.key = key;
-    this.bindsDomain = bindsDomain;
   }
 
   /** Rewrites the sender into a local domain, unless the local part would be too long. */
@@ -67,7 +63,7 @@ public final class SrsRewriter {
       return sender;
     }
     String day = day(now);
-    String scope = bindsDomain.getAsBoolean() ? scopeOf(domain) : ANY_DOMAIN;
+    String scope = scopeOf(domain);
     String localPart =
         rewrittenBefore(sender)
             .map(
@@ -177,7 +173,7 @@ public final class SrsRewriter {
         given.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String day(Instant now) {
+  static String day(Instant now) {
     int day =
         (int) Math.floorMod(TimeUnit.SECONDS.toDays(now.getEpochSecond()), (long) DAY_MODULUS);
     return "" + DIGITS.charAt(day / 32) + DIGITS.charAt(day % 32);
@@ -193,7 +189,7 @@ public final class SrsRewriter {
   }
 
   /** The hash ignores case, which other servers may change. */
-  private String hash(String day, String scope, MailAddress sender) {
+  String hash(String day, String scope, MailAddress sender) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));

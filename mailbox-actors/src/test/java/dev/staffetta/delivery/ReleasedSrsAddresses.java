@@ -8,8 +8,8 @@ public final class ReleasedSrsAddresses {
   private ReleasedSrsAddresses() {}
 
   public static String localPart(String key, MailAddress sender) {
-    return new SrsRewriter(key, () -> false)
-        .rewritten(sender, "example.com", Instant.now())
-        .localPart();
+    String day = SrsRewriter.day(Instant.now());
+    String hash = new SrsRewriter(key).hash(day, "", sender);
+    return String.join("=", "SRS0", hash, day, sender.domain(), sender.localPart());
   }
 }

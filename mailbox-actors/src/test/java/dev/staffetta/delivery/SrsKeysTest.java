@@ -40,8 +40,7 @@ class SrsKeysTest {
       assertThat(original(new SrsKeys("", store, () -> true), issued)).contains(CAROL);
 
       SrsKeys configured = new SrsKeys(CONFIGURED, store, () -> true);
-      MailAddress earlier =
-          new SrsRewriter(CONFIGURED, () -> true).rewritten(CAROL, "example.com", NOW);
+      MailAddress earlier = new SrsRewriter(CONFIGURED).rewritten(CAROL, "example.com", NOW);
       assertThat(rewritten(configured.forForwarding())).isEqualTo(earlier);
       assertThat(original(configured, earlier)).contains(CAROL);
       assertThat(original(configured, issued)).isEmpty();

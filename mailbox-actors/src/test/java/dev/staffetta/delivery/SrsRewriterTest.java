@@ -12,7 +12,7 @@ class SrsRewriterTest {
   private static final Instant NOW = Instant.parse("2026-03-04T05:06:07Z");
   private static final MailAddress CAROL = new MailAddress("Carol", "elsewhere.example");
 
-  private final SrsRewriter srs = new SrsRewriter("0123456789abcdef", () -> true);
+  private final SrsRewriter srs = new SrsRewriter("0123456789abcdef");
 
   @Test
   void srs0AddressDecodesToTheOriginalSenderUntilItExpires() {
@@ -35,21 +35,17 @@ class SrsRewriterTest {
   }
 
   @Test
-  void thePreviousReleasesAddressesStayValidAndAreIssuedDuringAnUpgrade() {
+  void anEarlierReleasesAddressesStayValid() {
     MailAddress released = address("SRS0=sfsd7n=be=elsewhere.example=Carol");
 
     assertThat(srs.original(released, NOW)).contains(CAROL);
     assertThat(srs.isBoundToDomain(released, NOW)).isFalse();
-    assertThat(
-            new SrsRewriter("0123456789abcdef", () -> false).rewritten(CAROL, "example.com", NOW))
-        .isEqualTo(released);
   }
 
   @Test
   void forgedSrsAddressesAreRejected() {
     String ours = srs.rewritten(CAROL, "example.com", NOW).localPart();
-    assertThat(new SrsRewriter("another key, as long", () -> true).original(address(ours), NOW))
-        .isEmpty();
+    assertThat(new SrsRewriter("another key, as long").original(address(ours), NOW)).isEmpty();
     for (String forged :
         new String[] {
           ours.replace("Carol", "dave"),
@@ -72,7 +68,7 @@ class SrsRewriterTest {
     assertThat(srs.original(second, NOW)).contains(first);
     assertThat(srs.original(second, NOW.plus(Duration.ofDays(21)))).contains(first);
     assertThat(srs.original(second, NOW.plus(Duration.ofDays(23)))).isEmpty();
-    SrsRewriter third = new SrsRewriter("fedcba9876543210", () -> true);
+    SrsRewriter third = new SrsRewriter("fedcba9876543210");
     MailAddress ours = third.rewritten(second, "example.org", NOW);
     assertThat(ours.localPart().length()).isEqualTo(second.localPart().length());
     assertThat(third.original(ours, NOW)).contains(first);
@@ -95,8 +91,7 @@ class SrsRewriterTest {
 
   @Test
   void senderIsNotRewrittenWithoutAKeyOrIfTooLong() {
-    assertThat(new SrsRewriter("", () -> true).rewritten(CAROL, "example.com", NOW))
-        .isEqualTo(CAROL);
+    assertThat(new SrsRewriter("").rewritten(CAROL, "example.com", NOW)).isEqualTo(CAROL);
     MailAddress longOne = new MailAddress("c".repeat(60), "elsewhere.example");
     assertThat(srs.rewritten(longOne, "example.com", NOW)).isEqualTo(longOne);
   }
