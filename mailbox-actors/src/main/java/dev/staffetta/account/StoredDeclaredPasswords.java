@@ -41,7 +41,11 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   private static final AccountDataCodec<List<String>> ENDED =
       AccountDataCodec.lines(AccountDataTypes.ENDED_PASSWORDS);
 
-  /** A hash and a fingerprint for each of the last three times; each costs a login to check. */
+  /** What a file may still declare, although somebody has changed the password since. */
+  private static final AccountDataCodec<List<String>> REPLACED =
+      AccountDataCodec.lines(AccountDataTypes.REPLACED_PASSWORD);
+
+  /** Each costs a login to check. */
   private static final int MAX_ENDED = 6;
 
   /** Matches the weak hash schemes that have a salt. */
@@ -151,7 +155,15 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(
             fingerprint ->
                 accountData.update(
-                    account, FINGERPRINT, old -> Optional.of(fingerprint.toString())));
+                    account, FINGERPRINT, old -> Optional.of(fingerprint.toString())))
+        .thenCompose(recorded -> recordPassword(account));
+  }
+
+  @Override
+  public CompletionStage<Void> recordPassword(AccountId account) {
+    return accountData.canStore(AccountDataTypes.REPLACED_PASSWORD)
+        ? accountData.update(account, REPLACED, old -> List.of())
+        : Stages.done();
   }
 
   @Override
@@ -173,11 +185,42 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenApply(matches -> !matches.isEmpty());
   }
 
-  /** Keeps the present password from being declared again. */
+  /** Keeps the present password, and the last declared one, from being declared again. */
   public CompletionStage<Void> rememberEnded(AccountId account) {
     if (!accountData.canStore(AccountDataTypes.ENDED_PASSWORDS)) {
       return Stages.done();
     }
+    return Stages.flatMap(
+            List.of(
+                accountData.read(account, REPLACED),
+                currentHashes(account),
+                accountData.read(account, ENDED)),
+            hashes -> hashes)
+        .thenCompose(
+            all -> store(account, ENDED, all.stream().distinct().limit(MAX_ENDED).toList()));
+  }
+
+  /** Deletes the fingerprint. Must be called before the password is changed in any other way. */
+  public CompletionStage<Void> forget(AccountId account) {
+    return rememberReplaced(account)
+        .thenCompose(kept -> accountData.update(account, FINGERPRINT, old -> Optional.empty()));
+  }
+
+  private CompletionStage<Void> rememberReplaced(AccountId account) {
+    if (!accountData.canStore(AccountDataTypes.REPLACED_PASSWORD)) {
+      return Stages.done();
+    }
+    return accountData
+        .read(account, REPLACED)
+        .thenCompose(
+            earlier ->
+                earlier.isEmpty()
+                    ? currentHashes(account).thenCompose(hashes -> store(account, REPLACED, hashes))
+                    : Stages.done());
+  }
+
+  /** The password's hash, made slow if it is a weak one, and its fingerprint. */
+  private CompletionStage<List<String>> currentHashes(AccountId account) {
     return credentialStore
         .of(account)
         .thenApply(current -> PasswordHash.parse(current.passwordHash()).stream().toList())
@@ -191,28 +234,19 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
                             : CompletableFuture.completedStage(hash.toString())))
         .thenCombine(
             accountData.read(account, FINGERPRINT),
-            (hashes, fingerprint) -> Stream.concat(hashes.stream(), fingerprint.stream()).toList())
-        .thenCompose(
-            added ->
-                accountData.<List<String>, Boolean>change(
-                    account,
-                    ENDED,
-                    old ->
-                        new Change<>(
-                            Optional.of(
-                                Stream.concat(added.stream(), old.stream())
-                                    .distinct()
-                                    .limit(MAX_ENDED)
-                                    .toList()),
-                            Optional.empty(),
-                            true,
-                            /* isRevocation= */ true)))
-        .thenAccept(stored -> {});
+            (hashes, fingerprint) -> Stream.concat(hashes.stream(), fingerprint.stream()).toList());
   }
 
-  /** Deletes the fingerprint. Must be called before the password is changed in any other way. */
-  public CompletionStage<Void> forget(AccountId account) {
-    return accountData.update(account, FINGERPRINT, old -> Optional.empty());
+  /** A full disk must not prevent a new password. */
+  private CompletionStage<Void> store(
+      AccountId account, AccountDataCodec<List<String>> codec, List<String> hashes) {
+    return accountData
+        .change(
+            account,
+            codec,
+            old ->
+                new Change<>(Optional.of(hashes), Optional.empty(), true, /* isRevocation= */ true))
+        .thenAccept(stored -> {});
   }
 
   private static PasswordHash parse(String hash) {

@@ -19,8 +19,8 @@ public interface DeclaredPasswords {
   CompletionStage<Boolean> hasHash(AccountId account, String hash);
 
   /**
-   * Whether the account had this password, or this declared hash, when it was recently secured or
-   * offboarded.
+   * Whether this password or hash was the account's own, or the last declared one, when it was
+   * recently secured or offboarded.
    */
   CompletionStage<Boolean> wasEnded(AccountId account, String secret, boolean isHash);
 
@@ -29,4 +29,7 @@ public interface DeclaredPasswords {
 
   /** Records that a new account was imported with this hash, for {@link #hasHash}. */
   CompletionStage<Void> recordHash(AccountId account, String hash);
+
+  /** Records that the account's present password is the declared one, for {@link #wasEnded}. */
+  CompletionStage<Void> recordPassword(AccountId account);
 }

@@ -149,7 +149,11 @@ record AccountPlanner(
           Step.of(
                   Phase.PASSWORDS,
                   change,
-                  () -> ports.directory().handOver(account, plain.text(), OptionalLong.empty()))
+                  () ->
+                      ports
+                          .directory()
+                          .handOver(account, plain.text(), OptionalLong.empty())
+                          .thenCompose(set -> passwords.recordPassword(account)))
               .onlyIf(
                   () ->
                       isNew(

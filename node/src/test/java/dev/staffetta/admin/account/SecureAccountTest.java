@@ -1,6 +1,7 @@
 package dev.staffetta.admin.account;
 
 import static dev.staffetta.node.TestNode.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,11 +21,15 @@ import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.web.BrowserSession;
 import java.io.IOException;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SecureAccountTest {
 
@@ -63,6 +68,38 @@ class SecureAccountTest {
       assertThat(FIXTURE.root().ok("GET /v1/audit?domain=stolen.example").toString())
           .contains("secureAccount")
           .doesNotContain(secured.path("password").asText());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"password, ''", "password-hash, {SHA}"})
+  void anUnchangedFileDoesNotBringBackAPasswordThatAnIntruderHadChanged(String key, String scheme)
+      throws Exception {
+    String domain = key + ".example";
+    String eve = "eve@" + domain;
+    FIXTURE.tenant(domain);
+    for (String password : List.of("the first declared one", "the second declared one")) {
+      byte[] digest = MessageDigest.getInstance("SHA-1").digest(password.getBytes(UTF_8));
+      String secret =
+          scheme.isEmpty() ? password : scheme + Base64.getEncoder().encodeToString(digest);
+      String file =
+          "{'domains':{'%s':{'accounts':{'eve':{'%s':'%s'}}}}}".formatted(domain, key, secret);
+      FIXTURE.root().ok("POST /v1/apply", file);
+      assertThat(logsIn(eve, password)).isTrue();
+      for (String changed : List.of("the intruder's", "the intruder's second")) {
+        TestNode.await(FIXTURE.node().directory().setPassword(new AccountId(eve), changed));
+      }
+
+      FIXTURE.root().ok("POST /v1/accounts/" + eve + "/secure", "{}");
+      FIXTURE.root().ok("POST /v1/apply", file);
+
+      assertThat(logsIn(eve, password)).isFalse();
+    }
+  }
+
+  private static boolean logsIn(String address, String password) throws IOException {
+    try (ImapClient imap = imap()) {
+      return imap.command("LOGIN %s \"%s\"".formatted(address, password)).tagged().startsWith("OK");
     }
   }
 
