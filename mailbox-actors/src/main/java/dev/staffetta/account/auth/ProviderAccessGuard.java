@@ -74,12 +74,17 @@ public final class ProviderAccessGuard {
                         }));
   }
 
-  /** Whether the provider has refused the user, after asking it if that is due. */
+  /** Whether the user's passwords would be refused, after asking the provider if that is due. */
   CompletionStage<Boolean> isRefused(AccountId account) {
     return providers
         .of(account.domain())
-        .thenCompose(provider -> check(provider, account))
-        .thenCompose(checked -> links.wasRefused(account));
+        .thenCompose(
+            provider ->
+                provider.isPresent()
+                    ? links
+                        .check(provider.get(), account)
+                        .thenApply(verdict -> denial(verdict).isPresent())
+                    : links.wasRefused(account));
   }
 
   private CompletionStage<Optional<AccountLinks.Verdict>> requireNotRefused(AccountId account) {

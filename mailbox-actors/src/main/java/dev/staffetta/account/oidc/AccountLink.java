@@ -95,8 +95,16 @@ record AccountLink(
 
   /** Whether the provider has failed to confirm the user for too long. */
   boolean isUnconfirmed(Instant now) {
-    return isOlderThan(confirmed, OUTAGE_GRACE, now)
-        || inconclusiveSince.filter(time -> isOlderThan(time, INCONCLUSIVE_GRACE, now)).isPresent();
+    return isOlderThan(confirmed, OUTAGE_GRACE, now) || staysInconclusive(now);
+  }
+
+  /** Whether the provider's last answers, and not merely its silence, were against the user. */
+  boolean wasDenied(Instant now) {
+    return isRefused || staysInconclusive(now);
+  }
+
+  private boolean staysInconclusive(Instant now) {
+    return inconclusiveSince.filter(time -> isOlderThan(time, INCONCLUSIVE_GRACE, now)).isPresent();
   }
 
   /** Whether a node should use the refresh token now. */

@@ -64,7 +64,7 @@ public final class AccountLinks {
   public enum Predecessor {
     NOBODY_OR_SAME_USER,
     REFUSED_USER,
-    /** The domain has another client now, for which some providers name all users anew. */
+    /** The domain has another client now, for which this provider names all users anew. */
     PERHAPS_OTHER_USER,
     OTHER_USER
   }
@@ -117,7 +117,9 @@ public final class AccountLinks {
             mayBeLinked ->
                 mayBeLinked
                     ? read(account)
-                        .thenApply(link -> link.filter(AccountLink::isRefused).isPresent())
+                        .thenApply(
+                            link ->
+                                link.filter(known -> known.wasDenied(clock.instant())).isPresent())
                     : CompletableFuture.completedStage(false));
   }
 
@@ -154,10 +156,11 @@ public final class AccountLinks {
                           link.issuer().equals(provider.issuer())
                               && !link.subject().equals(login.subject()))
                   .isPresent()) {
-                return found
-                        .flatMap(AccountLink::clientId)
-                        .map(provider.clientId()::equals)
-                        .orElse(true)
+                return login.isSubjectPublic()
+                        || found
+                            .flatMap(AccountLink::clientId)
+                            .map(provider.clientId()::equals)
+                            .orElse(true)
                     ? Predecessor.OTHER_USER
                     : Predecessor.PERHAPS_OTHER_USER;
               }

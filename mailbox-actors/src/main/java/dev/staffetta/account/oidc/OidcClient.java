@@ -60,9 +60,17 @@ public final class OidcClient {
       Optional<Instant> expires,
       boolean isOpaque) {}
 
-  /** A user who has logged in at the provider. */
+  /**
+   * A user who has logged in at the provider.
+   *
+   * @param isSubjectPublic whether all clients get the same subject (OpenID Connect Core 8)
+   */
   public record Login(
-      AccountId account, String name, String subject, Optional<String> refreshToken) {
+      AccountId account,
+      String name,
+      String subject,
+      boolean isSubjectPublic,
+      Optional<String> refreshToken) {
     @Override
     public String toString() {
       return "Login[" + account + "]";
@@ -184,12 +192,14 @@ public final class OidcClient {
                   .thenCompose(
                       signed ->
                           identity(provider, id.claims(), tokens.path("access_token").asText()))
-                  .thenApply(
-                      claims ->
+                  .thenCombine(
+                      metadata(provider),
+                      (claims, metadata) ->
                           new Login(
                               rules(provider).account(claims),
                               TokenRules.displayName(claims),
                               id.claims().path("sub").asText(),
+                              metadata.maySupport("subject_types_supported", "public"),
                               OidcJson.text(tokens, REFRESH_TOKEN)));
             });
   }

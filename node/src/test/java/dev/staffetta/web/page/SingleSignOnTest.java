@@ -7,7 +7,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.staffetta.account.passkey.SoftAuthenticator;
+import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.cli.InProcessCli;
 import dev.staffetta.config.ListenerService;
 import dev.staffetta.model.AccountId;
@@ -18,6 +20,8 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.peers.OidcProviderPeer;
 import dev.staffetta.ports.DomainSettingsStore;
 import dev.staffetta.ports.LoginSecurity;
+import dev.staffetta.ports.accountdata.AccountDataCodec;
+import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.system.MailSystem;
 import dev.staffetta.web.WebClient;
 import dev.staffetta.wire.FreePorts;
@@ -30,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -37,7 +42,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +52,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A real OpenID provider and a cluster, with curl and Chromium as clients. */
@@ -403,29 +412,35 @@ class SingleSignOnTest {
     assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a OK");
   }
 
-  @Test
-  void aNewUserAtTheProviderInheritsNoAccess() throws Exception {
-    String user = account("heir");
-    Path former = work.resolve("former.jar");
+  @ParameterizedTest
+  @ValueSource(strings = {"mail", "earlier"})
+  void aNewUserAtTheProviderInheritsNoAccess(String formerClient) throws Exception {
+    String user = account("heir-" + formerClient);
+    Path former = work.resolve(formerClient + "-former.jar");
     session(former, callback(former, user));
+    // Without a refresh token, no refresh stores the present client.
+    changeLink(user, link -> link.put("clientId", formerClient).put("refreshToken", ""));
     assertThat(cli("admin", "add", user).exitCode()).isZero();
     assertThat(cli("account", "forward", user, "former@remote.example").exitCode()).isZero();
 
     // The provider makes another subject of another spelling.
-    Path next = work.resolve("next.jar");
-    assertThat(session(next, "-i", callback(next, "HEIR@" + DOMAIN))).contains("__Host-staffetta=");
+    Path next = work.resolve(formerClient + "-next.jar");
+    assertThat(session(next, "-i", callback(next, user.replace("heir", "HEIR"))))
+        .contains("__Host-staffetta=");
 
     assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a NO");
     assertThat(cli("account", "forward", user).output()).doesNotContain("former@");
     assertThat(cli("admin", "list", DOMAIN).output()).doesNotContain(user);
   }
 
-  @Test
-  void aDisabledUserHasNoAdminTokenAndNoPasswordAfterTheProviderIsRemoved() throws Exception {
-    String user = account("chief");
+  @ParameterizedTest
+  @ValueSource(strings = {"refused", "inconclusive"})
+  void aDisabledUserHasNoAdminTokenAndNoPasswordAfterTheProviderIsRemoved(String answer)
+      throws Exception {
+    String user = account("chief-" + answer);
     MailSystem mail = cluster.node(1).mail();
     assertThat(cli("admin", "add", user).exitCode()).isZero();
-    Path jar = work.resolve("chief.jar");
+    Path jar = work.resolve("chief-" + answer + ".jar");
     session(jar, callback(jar, user));
     session(
         jar,
@@ -441,13 +456,19 @@ class SingleSignOnTest {
                     "-H",
                     "X-Staffetta-Console: 1",
                     "--json",
-                    "{\"name\":\"chief\"}",
+                    "{\"name\":\"%s\"}".formatted(answer),
                     web(1) + "/v1/tokens"))
             .path("token")
             .asText();
     assertThat(curl("-i", "--oauth2-bearer", token, web(1) + "/v1/session")).contains(" 200");
 
-    provider.ask("disable", "'user':'" + user + "'");
+    if (answer.equals("refused")) {
+      provider.ask("disable", "'user':'" + user + "'");
+    } else {
+      provider.ask("refuse", "'error':'not_allowed'");
+      long since = Instant.now().minus(Duration.ofHours(2)).toEpochMilli();
+      changeLink(user, link -> link.put("inconclusiveSince", since));
+    }
     soon()
         .until(() -> curl("-i", "--oauth2-bearer", token, web(1) + "/v1/session").contains(" 401"));
 
@@ -720,6 +741,21 @@ class SingleSignOnTest {
     TestNode.await(
         cluster.node(1).directory().addAccount(new AccountId(address), TestNode.PASSWORD));
     return address;
+  }
+
+  private static void changeLink(String address, UnaryOperator<ObjectNode> change) {
+    TestNode.await(
+        cluster
+            .node(1)
+            .mail()
+            .accountData()
+            .update(
+                new AccountId(address),
+                AccountDataCodec.bytes(AccountDataTypes.OIDC_LINK),
+                stored ->
+                    stored
+                        .map(bytes -> AdminJson.read(bytes.utf8String(), ObjectNode.class))
+                        .map(link -> ByteString.fromString(change.apply(link).toString()))));
   }
 
   /** Creates an account and removes it again; returns a token that has opened it. */
