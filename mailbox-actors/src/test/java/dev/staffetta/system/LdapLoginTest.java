@@ -197,6 +197,17 @@ class LdapLoginTest {
   }
 
   @Test
+  void aLocalAccountInUseGetsPasswordLinksWithoutTheDirectory() throws Exception {
+    try (RunningMailSystem running = running("ldaps://localhost:1")) {
+      AccountId alice = new AccountId("alice@example.com");
+      RunningMailSystem.await(running.mail().directory().setPassword(alice, "her local password"));
+
+      assertThat(RunningMailSystem.await(running.mail().passwordLinks().hasLocalPassword(alice)))
+          .isTrue();
+    }
+  }
+
+  @Test
   void theDisplayNameFollowsTheDirectory() throws Exception {
     person("nina", "her password");
     try (RunningMailSystem running = running(ldaps(), "cache-for = 0s")) {

@@ -3,6 +3,7 @@ package dev.staffetta.account.auth;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.account.CredentialStore;
 import dev.staffetta.account.Credentials;
+import dev.staffetta.account.LoginState;
 import dev.staffetta.account.password.HashingQueue.Requester;
 import dev.staffetta.account.password.PasswordHash;
 import dev.staffetta.account.password.PasswordVerifier;
@@ -374,13 +375,17 @@ public final class Authenticator {
   }
 
   /**
-   * As {@link #isDirectoryAccount}, but it asks the directory about a user who has not logged in
-   * yet.
+   * As {@link #isDirectoryAccount}, but it asks the directory about a user who may never have
+   * logged in with a password, and has not been given a local one.
    */
   CompletionStage<Boolean> isInDirectory(AccountId account, Credentials credentials) {
-    return ldapVerifier.isEmpty() || isDirectoryAccount(credentials)
-        ? CompletableFuture.completedStage(ldapVerifier.isPresent())
-        : ldapVerifier.get().findsUser(account);
+    LoginState logins = credentials.logins();
+    boolean isUnknown =
+        logins.passwordChanges() == 0
+            && (logins.last().isEmpty() || !logins.appPasswords().isEmpty());
+    return ldapVerifier.isPresent() && !isDirectoryAccount(credentials) && isUnknown
+        ? ldapVerifier.get().findsUser(account)
+        : CompletableFuture.completedStage(isDirectoryAccount(credentials));
   }
 
   /**
