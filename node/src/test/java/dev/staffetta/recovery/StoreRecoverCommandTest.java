@@ -15,6 +15,7 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.store.disk.ReplicaDirectory;
 import dev.staffetta.store.identity.StoreIdentity;
 import dev.staffetta.store.keys.PartitionLayout;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,8 +39,8 @@ class StoreRecoverCommandTest {
   private static final PartitionLayout LAYOUT = new PartitionLayout(3, 3);
   private static final int KEPT = LAYOUT.partitionOf(TestNode.DOMAIN);
   private static final int LOST = KEPT == 1 ? 2 : 1;
-  private static final String VICTIM = accountIn(LOST);
-  private static final String BYSTANDER = accountIn(KEPT);
+  private static final String VICTIM = accountIn(LOST, 0);
+  private static final String BYSTANDER = accountIn(KEPT, 0);
 
   private static final String SETTINGS = "staffetta.store { partitions = 3, write-timeout = 5s }\n";
 
@@ -212,6 +213,8 @@ class StoreRecoverCommandTest {
       await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run("status")).startsWith("0:"));
       TestNode.await(cluster.node(1).directory().addDomain(TestNode.DOMAIN));
       addAccounts(cluster.node(1));
+      String leaver = accountIn(LOST, 1);
+      cluster.node(1).addAccount(leaver, TestNode.PASSWORD);
       deliver(cluster.node(1), VICTIM, "purged");
       cluster.stop(2);
       cluster.stop(3);
@@ -226,10 +229,16 @@ class StoreRecoverCommandTest {
       }
       assertThat(run("account", "purge", VICTIM, "--yes")).startsWith("0:");
       deliver(cluster.node(1), VICTIM, "recovered");
+      assertThat(run("account", "remove", leaver)).startsWith("0:");
       cluster.stop(1);
 
       cluster.start(2, 3);
       deliver(cluster.node(2), VICTIM, "stray");
+      deliver(cluster.node(2), leaver, "undeliverable");
+      try (ImapClient imap = login(cluster.node(2), VICTIM)) {
+        imap.ok("CREATE Stray");
+        imap.ok("APPEND Stray {16+}\r\nSubject: old\r\n\r\n");
+      }
       cluster.stop(2);
       cluster.stop(3);
       cluster.start(1, 2, 3);
@@ -238,16 +247,36 @@ class StoreRecoverCommandTest {
           .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(subjects(cluster.node(1), VICTIM)).contains("stray"));
-      await().atMost(TIMEOUT).until(() -> countRedeliveredReplicas() == 6);
+      await().atMost(TIMEOUT).until(() -> setAsideFiles("redelivered-items").size() == 6);
+      await().atMost(TIMEOUT).until(() -> setAsideFiles("redelivered").size() == 4);
       assertThat(subjects(cluster.node(1), VICTIM)).containsExactly("recovered", "stray");
+
+      // The leaver's message has the replica tried again at each start.
+      try (ImapClient imap = login(cluster.node(1), VICTIM)) {
+        imap.ok("DELETE Stray");
+      }
+      assertThat(run("account", "purge", VICTIM, "--yes")).startsWith("0:");
+      setAsideFiles("redelivered-items").forEach(file -> file.setLastModified(0));
+      cluster.stop(2);
+      cluster.start(2);
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  setAsideFiles("redelivered-items").stream()
+                      .anyMatch(file -> file.lastModified() > 0));
+      try (ImapClient imap = login(cluster.node(2), VICTIM)) {
+        assertThat(imap.ok("LIST \"\" Stray").untagged()).isEmpty();
+      }
     }
   }
 
-  private long countRedeliveredReplicas() {
+  private List<File> setAsideFiles(String name) {
     return Stream.of("node2", "node3")
         .flatMap(node -> Stream.of(data.resolve(node + "/store/set-aside").toFile().listFiles()))
-        .filter(replica -> Files.exists(replica.toPath().resolve("redelivered")))
-        .count();
+        .map(replica -> new File(replica, name))
+        .filter(File::exists)
+        .toList();
   }
 
   private void deleteReplica(int partition) throws IOException {
@@ -309,10 +338,11 @@ class StoreRecoverCommandTest {
     }
   }
 
-  private static String accountIn(int partition) {
+  private static String accountIn(int partition, int index) {
     return IntStream.iterate(1, i -> i + 1)
         .mapToObj(i -> "user" + i + "@" + TestNode.DOMAIN)
         .filter(account -> LAYOUT.partitionOf(account) == partition)
+        .skip(index)
         .findFirst()
         .orElseThrow();
   }

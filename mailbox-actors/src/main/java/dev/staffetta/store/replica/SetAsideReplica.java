@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * A replica that a recovery has replaced, and that may have gone on accepting mail. Calls block.
@@ -49,8 +52,21 @@ public final class SetAsideReplica {
     DurableFile.write(marker(), "");
   }
 
+  /** The items that earlier attempts have redelivered, and that users may have deleted since. */
+  public Set<String> redeliveredItems() throws IOException {
+    return new HashSet<>(Files.exists(progress()) ? Files.readAllLines(progress()) : List.of());
+  }
+
+  public void recordRedelivered(Set<String> items) throws IOException {
+    DurableFile.write(progress(), String.join("\n", items));
+  }
+
   boolean awaitsRedelivery() {
     return Files.isDirectory(group.level()) && !Files.exists(marker());
+  }
+
+  private Path progress() {
+    return directory.resolve("redelivered-items");
   }
 
   private Path marker() {

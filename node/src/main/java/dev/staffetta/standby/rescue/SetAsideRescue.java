@@ -25,6 +25,7 @@ import dev.staffetta.system.MailSystem;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +43,17 @@ final class SetAsideRescue {
   private final ReplicaReader records;
   private final Instant since;
   private final Instant now = Instant.now();
+  private final Set<String> redelivered;
   private long failures;
 
-  SetAsideRescue(Store store, MailSystem mail, ReplicaView view, Instant since) {
+  /**
+   * Prepares one attempt.
+   *
+   * @param redelivered the items to skip; those of this attempt are added
+   */
+  SetAsideRescue(
+      Store store, MailSystem mail, ReplicaView view, Instant since, Set<String> redelivered) {
+    this.redelivered = redelivered;
     this.store = store;
     this.mail = mail;
     this.view = view;
@@ -128,6 +137,9 @@ final class SetAsideRescue {
 
   private void redeliver(RescuedItem.Builder item, ContentId content, String recipient) {
     String subject = "message %s for %s".formatted(content, recipient);
+    if (redelivered.contains(subject)) {
+      return;
+    }
     if (!isWhole(content, item.getSize())) {
       fail(subject, "its content is damaged");
       return;
@@ -139,6 +151,8 @@ final class SetAsideRescue {
               .importIfSafe(item.setContent(Protos.key(content)).build());
       if (outcome.isKept()) {
         fail(subject, outcome.keptBecause());
+      } else {
+        redelivered.add(subject);
       }
     }
   }

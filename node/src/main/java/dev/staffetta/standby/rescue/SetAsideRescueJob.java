@@ -79,9 +79,8 @@ public final class SetAsideRescueJob implements AutoCloseable {
   }
 
   private void attempt(SetAsideReplica replica) {
-    try (ReplicaStore data = replica.open();
-        ReplicaView view = data.view().withoutForeignKeys()) {
-      if (new SetAsideRescue(store, mail, view, replica.recoveredAt()).run() > 0) {
+    try {
+      if (rescue(replica) > 0) {
         incomplete.add(replica.directory());
         return;
       }
@@ -101,6 +100,17 @@ public final class SetAsideRescueJob implements AutoCloseable {
               new Retry(
                   next.failedNanos(),
                   Comparators.min(last.delay().multipliedBy(2), MAX_RETRY_DELAY)));
+    }
+  }
+
+  /** Returns the number of items that could not be redelivered. */
+  private long rescue(SetAsideReplica replica) throws IOException {
+    Set<String> redelivered = replica.redeliveredItems();
+    try (ReplicaStore data = replica.open();
+        ReplicaView view = data.view().withoutForeignKeys()) {
+      return new SetAsideRescue(store, mail, view, replica.recoveredAt(), redelivered).run();
+    } finally {
+      replica.recordRedelivered(redelivered);
     }
   }
 }
