@@ -45,7 +45,8 @@ public final class NodeRestoreTarget implements RestoreTarget {
   @Override
   public RestoreReply apply(RestoreStep step) {
     return switch (step.getStepCase()) {
-      case CLUSTER -> RestoreReply.newBuilder().setName(store.cluster()).build();
+      case CLUSTER ->
+          RestoreReply.newBuilder().setName(store.cluster()).setGuardsAccess(true).build();
       case DOMAIN -> restore(step.getDomain());
       case ACCOUNT -> restore(step.getAccount());
       case FOLDER -> restore(step.getFolder());

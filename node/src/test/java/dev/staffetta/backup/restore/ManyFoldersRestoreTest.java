@@ -42,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -161,14 +162,27 @@ class ManyFoldersRestoreTest {
     }
   }
 
+  @Test
+  void aNodeThatWouldRestoreAccessUnaskedIsRefused(@TempDir Path directory) throws Exception {
+    try (TestNode node = TestNode.start(directory.resolve("data"), "")) {
+      RestoreTarget old = changing(node, RestoreReply.Builder::clearGuardsAccess, () -> {});
+
+      assertThatThrownBy(() -> backUp(directory, old)).hasMessageContaining("an older release");
+    }
+  }
+
   private static RestoreTarget afterEachBatch(TestNode node, boolean statesLimit, Runnable action) {
+    return changing(node, reply -> statesLimit ? reply : reply.clearMaxBatchMessages(), action);
+  }
+
+  private static RestoreTarget changing(
+      TestNode node, UnaryOperator<RestoreReply.Builder> change, Runnable action) {
     RestoreTarget real =
         new NodeRestoreTarget(node.mail(), node.store(), InMemoryConnection.materializer());
     return new RestoreTarget() {
       @Override
       public RestoreReply apply(RestoreStep step) {
-        RestoreReply reply = real.apply(step);
-        return statesLimit ? reply : reply.toBuilder().clearMaxBatchMessages().build();
+        return change.apply(real.apply(step).toBuilder()).build();
       }
 
       @Override
