@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ public final class QuarantineNotifier {
   private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
   private static final Duration REMINDER_PERIOD = Duration.ofDays(7);
+  private static final int UNSTORED_RETRIES = 60;
   private static final int BATCH_SIZE = 100;
 
   private final Store store;
@@ -90,12 +92,10 @@ public final class QuarantineNotifier {
     return Stages.mapInBatches(
         recipientNotices(entry),
         notice ->
-            send(entry, notice.subject().audience())
-                .thenCompose(
-                    sent ->
-                        isDurable()
-                            ? tables.transaction().delete(NOTICES, notice).commit()
-                            : Stages.done())
+            (isDurable()
+                    ? send(entry, notice.subject().audience())
+                        .thenCompose(sent -> tables.transaction().delete(NOTICES, notice).commit())
+                    : sendAndRetry(entry, notice.subject().audience(), UNSTORED_RETRIES))
                 .exceptionally(
                     failure -> {
                       log.warn(
@@ -148,6 +148,19 @@ public final class QuarantineNotifier {
                         .handle(
                             (sent, failure) -> Optional.ofNullable(failure).map(this::retryTime))
                         .thenCompose(next -> due.complete(partition, row, next))));
+  }
+
+  /** For a notice that is not stored as due. The result is that of the first attempt. */
+  private CompletionStage<Void> sendAndRetry(QuarantineEntry entry, String audience, int retries) {
+    return send(entry, audience)
+        .whenComplete(
+            (sent, failure) -> {
+              if (failure != null && retries > 0) {
+                CompletableFuture.delayedExecutor(
+                        FIRST_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> sendAndRetry(entry, audience, retries - 1));
+              }
+            });
   }
 
   private Instant retryTime(Throwable failure) {
