@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.admission.AdmissionControl;
 import dev.staffetta.domain.account.ArchiveAccountGuard;
 import dev.staffetta.domain.recipient.RecipientResolver;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,10 +25,40 @@ public record ArchiveAccountWriter(
     Store store,
     AdmissionControl admission,
     LocalDelivery localDelivery,
+    ProtectedAccounts protectedAccounts,
     ArchiveMetrics metrics) {
 
-  /** Returns the name of the folder. Idempotent. */
-  CompletionStage<String> write(
+  /**
+   * Returns the name of the folder, or empty if the archive's readers may not have the mail of
+   * these owners. Idempotent.
+   */
+  CompletionStage<Optional<String>> write(
+      String domain,
+      MailAddress address,
+      List<AccountId> owners,
+      SpooledMessage report,
+      Instant now) {
+    return protectedAccounts
+        .mayCopyAny(owners, address)
+        .thenCompose(
+            mayCopy -> {
+              if (mayCopy) {
+                return store(domain, address, report, now).thenApply(Optional::of);
+              }
+              // The trace would show the message to the same readers.
+              metrics.countWithheld();
+              return CompletableFuture.completedStage(Optional.empty());
+            });
+  }
+
+  /** Fails at once if a copy could not be written now. */
+  CompletionStage<Void> requireReady(String domain, MailAddress address, List<AccountId> owners) {
+    return findReady(domain, address)
+        .thenCompose(account -> protectedAccounts.mayCopyAny(owners, address))
+        .thenAccept(isKnown -> {});
+  }
+
+  private CompletionStage<String> store(
       String domain, MailAddress address, SpooledMessage report, Instant now) {
     return findReady(domain, address)
         .thenCompose(
@@ -50,7 +82,7 @@ public record ArchiveAccountWriter(
    * Fails at once if the account does not exist, has no quorum or is overloaded. A tenant sets the
    * address, so it leads only to an account of its domain, and no forward applies.
    */
-  CompletionStage<AccountId> findReady(String domain, MailAddress address) {
+  private CompletionStage<AccountId> findReady(String domain, MailAddress address) {
     return recipients
         .resolve(address)
         .thenCompose(

@@ -1,7 +1,6 @@
 package dev.staffetta.delivery;
 
 import com.google.common.base.CharMatcher;
-import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.async.Stages;
 import dev.staffetta.delivery.ArchiveCopy.Archive;
 import dev.staffetta.model.AccountId;
@@ -41,7 +40,6 @@ public record ArchiveCopyWriter(
     Spool spool,
     DkimSigningService signatures,
     ArchiveAccountWriter accounts,
-    ProtectedAccounts protectedAccounts,
     QueueSubmitter queues,
     DeliveryFanOut fanOut,
     ArchiveMetrics metrics,
@@ -69,12 +67,7 @@ public record ArchiveCopyWriter(
                     mail,
                     copy,
                     report(mail, copy, account, ""),
-                    report ->
-                        protectedAccounts
-                            .mayCopyAny(copy.owners(), account)
-                            .thenCompose(
-                                mayCopy ->
-                                    mayCopy ? store(mail, copy, account, report) : Stages.done())));
+                    report -> store(mail, copy, account, report)));
     CompletionStage<Void> queued =
         Stages.each(
             archive.address().stream().toList(),
@@ -162,18 +155,18 @@ public record ArchiveCopyWriter(
       DeliveryProgress mail, ArchiveCopy copy, MailAddress account, SpooledMessage report) {
     String domain = copy.archive().domain();
     return accounts
-        .write(domain, account, report, mail.now())
-        .thenAccept(folder -> trace(mail, copy, account).delivered(folder, IN_TRACE))
+        .write(domain, account, copy.owners(), report, mail.now())
+        .thenAccept(
+            folder ->
+                folder.ifPresent(name -> trace(mail, copy, account).delivered(name, IN_TRACE)))
         .exceptionallyCompose(
             failure ->
                 queues
                     .submitLocalCopy(
-                        LocalCopy.forArchive(domain, account, mail.now()), report, failure)
-                    .thenRun(
-                        () -> {
-                          metrics.countDeferral();
-                          trace(mail, copy, account).record(DeliveryEvent.Outcome.QUEUED, IN_TRACE);
-                        }));
+                        LocalCopy.forArchive(domain, account, copy.owners(), mail.now()),
+                        report,
+                        failure)
+                    .thenRun(metrics::countDeferral));
   }
 
   private CompletionStage<Void> queue(

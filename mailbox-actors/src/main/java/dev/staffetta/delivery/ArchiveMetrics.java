@@ -9,12 +9,14 @@ public final class ArchiveMetrics {
   private final Counter queued;
   private final Counter deferred;
   private final Counter failed;
+  private final Counter withheld;
 
   public ArchiveMetrics(MeterRegistry meters) {
     this.stored = counter(meters, "stored");
     this.queued = counter(meters, "queued");
     this.deferred = counter(meters, "deferred");
     this.failed = counter(meters, "failed");
+    this.withheld = counter(meters, "withheld");
   }
 
   void countStored() {
@@ -31,6 +33,10 @@ public final class ArchiveMetrics {
 
   void countFailure() {
     failed.increment();
+  }
+
+  void countWithheld() {
+    withheld.increment();
   }
 
   private static Counter counter(MeterRegistry meters, String result) {

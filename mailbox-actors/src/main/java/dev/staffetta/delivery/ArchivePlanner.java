@@ -1,6 +1,7 @@
 package dev.staffetta.delivery;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import dev.staffetta.async.Stages;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.domain.entity.AddressResolution;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,9 +88,12 @@ public record ArchivePlanner(
                               ? steps
                               : Maps.filterValues(steps, step -> !refused.contains(step.origin()));
                       List<AccountId> owners =
-                          Stream.concat(
-                                  Stream.concat(
-                                      mail.submitter().stream(), mail.path().redirector().stream()),
+                          Streams.concat(
+                                  mail
+                                      .initiator()
+                                      .flatMap(origin -> origin.sender().account())
+                                      .stream(),
+                                  mail.path().redirector().stream(),
                                   known.values().stream()
                                       .flatMap(step -> step.resolution().owner().stream()))
                               .filter(account -> isOwn.test(account.domain()))
@@ -212,9 +215,7 @@ public record ArchivePlanner(
                         hasRoom ->
                             canQueue.getAsBoolean()
                                 ? Stages.done()
-                                : accounts
-                                    .findReady(domain.name(), account)
-                                    .thenAccept(ready -> {})))
+                                : accounts.requireReady(domain.name(), account, owners)))
         .exceptionally(
             failure -> {
               throw deferral(domain, mail, Refusal.of(failure));

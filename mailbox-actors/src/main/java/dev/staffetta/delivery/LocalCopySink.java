@@ -56,7 +56,11 @@ public record LocalCopySink(
                                 .thenCompose(
                                     allowed ->
                                         archives.write(
-                                            mail.destination(), address, copy, mail.accepted()))
+                                            mail.destination(),
+                                            address,
+                                            LocalCopy.ownersOf(mail),
+                                            copy,
+                                            mail.accepted()))
                                 .thenAccept(folder -> {}))
                     .orElseGet(
                         () ->
@@ -87,7 +91,7 @@ public record LocalCopySink(
   /** The copy of a team that has been removed goes with it. */
   private CompletionStage<Void> file(OutboundEnvelope mail, SpooledMessage copy) {
     return accounts
-        .byKey(LocalCopy.teamOf(mail))
+        .byKey(LocalCopy.ownersOf(mail).getFirst())
         .thenCompose(
             found ->
                 found

@@ -1,5 +1,6 @@
 package dev.staffetta.relay;
 
+import com.google.common.base.Splitter;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.EnvelopeOptions;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * A copy that an account of this cluster could not take when its message was delivered. It waits in
@@ -21,6 +23,9 @@ import java.util.concurrent.CompletionStage;
 public enum LocalCopy {
   ARCHIVE("(archive)"),
   SENT("(sent)");
+
+  /** Any one owner whose mail may be archived is enough, so a large list needs only some. */
+  private static final int MAX_OWNERS = 100;
 
   /** Stored in place of a relay domain, which cannot have such a name. */
   private final String route;
@@ -35,27 +40,25 @@ public enum LocalCopy {
     CompletionStage<Void> store(LocalCopy kind, OutboundEnvelope mail, SpooledMessage copy);
   }
 
-  /** The envelope of a copy for a domain's archive account. */
-  public static OutboundEnvelope forArchive(String domain, MailAddress account, Instant now) {
-    return new OutboundEnvelope(
-            domain, Optional.empty(), List.of(account), EnvelopeOptions.NONE, now)
+  /**
+   * The envelope of a copy for a domain's archive account.
+   *
+   * @param owners the domain's accounts that have sent or got the message
+   */
+  public static OutboundEnvelope forArchive(
+      String domain, MailAddress account, List<AccountId> owners, Instant now) {
+    return new OutboundEnvelope(domain, Optional.empty(), List.of(account), naming(owners), now)
         .viaRelayOf(ARCHIVE.route);
   }
 
   /** The envelope of a copy for a team's Sent folder. If it expires, the team gets the bounce. */
   public static OutboundEnvelope forSentFolder(AccountId team, Instant now) {
-    // The envelope id carries the account's key, so that the copy follows a rename.
-    EnvelopeOptions options =
-        new EnvelopeOptions(
-            false,
-            false,
-            false,
-            Optional.empty(),
-            Optional.of(team.key()),
-            Optional.empty(),
-            Map.of());
     return new OutboundEnvelope(
-            team.domain(), Optional.empty(), List.of(team.mailAddress()), options, now)
+            team.domain(),
+            Optional.empty(),
+            List.of(team.mailAddress()),
+            naming(List.of(team)),
+            now)
         .viaRelayOf(SENT.route)
         .with(
             new Provenance(
@@ -66,14 +69,29 @@ public enum LocalCopy {
                 1));
   }
 
-  /** The account of an envelope that {@link #forSentFolder} has made. */
-  public static AccountId teamOf(OutboundEnvelope mail) {
-    return AccountId.ofKey(mail.options().envelopeId().orElseThrow());
+  /** The owners of an archive copy, or the team of a sent one. */
+  public static List<AccountId> ownersOf(OutboundEnvelope mail) {
+    return mail.options().envelopeId().stream()
+        .flatMap(Splitter.on(' ').omitEmptyStrings()::splitToStream)
+        .map(AccountId::ofKey)
+        .toList();
   }
 
   /** Empty for a route to another server. */
   static Optional<LocalCopy> onRoute(String routeName) {
     Optional<String> via = RouteName.parse(routeName).relayDomain();
     return Arrays.stream(values()).filter(kind -> via.equals(Optional.of(kind.route))).findAny();
+  }
+
+  /** The envelope id carries the accounts' keys, so that the copy follows a rename. */
+  private static EnvelopeOptions naming(List<AccountId> owners) {
+    String keys =
+        owners.stream()
+            .map(AccountId::key)
+            .distinct()
+            .limit(MAX_OWNERS)
+            .collect(Collectors.joining(" "));
+    return new EnvelopeOptions(
+        false, false, false, Optional.empty(), Optional.of(keys), Optional.empty(), Map.of());
   }
 }

@@ -260,6 +260,7 @@ final class DeliveryServices {
             node.store(),
             node.contents().admission(),
             local.localDelivery(),
+            accounts.protectedAccounts,
             archived);
     ArchivePlanner archives =
         new ArchivePlanner(accounts.domainSettings, quotas, archiveAccounts, hasOutcomes);
@@ -280,7 +281,6 @@ final class DeliveryServices {
                 storage.spool,
                 accounts.signatures,
                 archiveAccounts,
-                accounts.protectedAccounts,
                 queues,
                 fanOut,
                 archived,
