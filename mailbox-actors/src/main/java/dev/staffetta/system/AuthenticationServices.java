@@ -7,9 +7,11 @@ import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
 import dev.staffetta.account.auth.DisplayNameSync;
 import dev.staffetta.account.auth.EnrolmentAtLogin;
+import dev.staffetta.account.auth.FirstFactorGuard;
 import dev.staffetta.account.auth.LoginPolicy;
 import dev.staffetta.account.auth.OidcSingleSignOn;
 import dev.staffetta.account.auth.PasskeyAuthenticator;
+import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.account.auth.ProviderAccessGuard;
 import dev.staffetta.account.auth.RecentMailClients;
 import dev.staffetta.account.auth.SessionRechecker;
@@ -178,12 +180,19 @@ final class AuthenticationServices implements AutoCloseable {
     Tables tables = new Tables(node.store());
     PasskeyIndex index = new PasskeyIndex(tables);
     PasskeyChallenges challenges = new PasskeyChallenges(tables, clock);
+    FirstFactorGuard firstFactors =
+        new FirstFactorGuard(
+            new ProtectedAccounts(accountData, node.adminRights()),
+            domainSettings,
+            node.upgradeGate().of(Feature.HOLDER_EPOCHS),
+            clock);
     this.passkeys =
         new ShardedPasskeys(
             credentials,
             revocations,
             notices,
             policies,
+            firstFactors,
             index,
             challenges,
             node.upgradeGate(),
@@ -202,7 +211,8 @@ final class AuthenticationServices implements AutoCloseable {
             endSessions,
             clock);
     this.twoFactorAuth =
-        new ShardedTwoFactorAuth(credentials, revocations, policies, node.upgradeGate(), notices);
+        new ShardedTwoFactorAuth(
+            credentials, revocations, policies, firstFactors, node.upgradeGate(), notices);
     this.loginSecurity =
         new LoginSecurity(
             passkeys,

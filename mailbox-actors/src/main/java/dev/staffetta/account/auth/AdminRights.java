@@ -5,6 +5,7 @@ import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.Authorities;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,4 +26,7 @@ public interface AdminRights {
 
   /** Whether all who may manage the reader may also manage another account of its domain. */
   CompletionStage<Boolean> isAsProtected(MailAddress reader, AccountId account);
+
+  /** The domains that an account administers, each with the time since when. */
+  CompletionStage<Map<String, Instant>> rolesOf(AccountId account);
 }

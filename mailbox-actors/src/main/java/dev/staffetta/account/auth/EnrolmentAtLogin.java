@@ -107,13 +107,11 @@ public record EnrolmentAtLogin(
                                 Refusal.Code.NOPERM,
                                 "the account has nothing to set up; log in again");
                           }
-                          // Before finalization, a password link cannot reopen the period.
+                          // Before finalization, an administrator cannot reopen the period.
                           if (upgradeGate.isOpen(Feature.HOLDER_EPOCHS)
                               && !policy.allowsEnrolment(
                                   login.credentials().logins(), clock.instant())) {
-                            throw new Refusal(
-                                Refusal.Code.NOPERM,
-                                "the time to set up two-factor authentication is over; ask your administrator for a password link");
+                            throw LoginPolicy.enrolmentIsOver();
                           }
                           return login;
                         }));

@@ -5,6 +5,7 @@ import dev.staffetta.account.LoginState;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
+import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.AccountSessions;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,7 @@ public record LoginPolicy(
   /**
    * How long users have at least to set up a factor, also after an administrator has let them in.
    */
-  private static final Duration ENROLMENT_PERIOD = Duration.ofDays(7);
+  static final Duration ENROLMENT_PERIOD = Duration.ofDays(7);
 
   /** Reads the policy of an account's domain. */
   public interface Lookup {
@@ -65,7 +66,13 @@ public record LoginPolicy(
         || now.minus(ENROLMENT_PERIOD).toEpochMilli() < logins.holder().invitedMillis();
   }
 
-  boolean isPastDeadline(Instant now) {
+  static Refusal enrolmentIsOver() {
+    return new Refusal(
+        Refusal.Code.NOPERM,
+        "the time to set up two-factor authentication is over; ask your administrator to reset it");
+  }
+
+  public boolean isPastDeadline(Instant now) {
     return twoFactorDeadline.filter(deadline -> !deadline.isAfter(now)).isPresent();
   }
 

@@ -1,14 +1,17 @@
 package dev.staffetta.account.auth;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -44,6 +47,21 @@ public record ProtectedAccounts(AccountDataStore accountData, CompletionStage<Ad
   /** Whether the account's mail may be copied to another account of its domain. */
   public CompletionStage<Boolean> mayCopy(AccountId account, MailAddress reader) {
     return unlessAdministrator(account, known -> known.isAsProtected(reader, account));
+  }
+
+  /** Whether each of the account's roles passes a check, which gets its domain and its start. */
+  CompletionStage<Boolean> allRolesMatch(
+      AccountId account, BiFunction<String, Instant, CompletionStage<Boolean>> check) {
+    return unlessAdministrator(
+        account,
+        known ->
+            known
+                .rolesOf(account)
+                .thenCompose(
+                    roles ->
+                        Stages.map(
+                            roles.entrySet(), role -> check.apply(role.getKey(), role.getValue())))
+                .thenApply(results -> !results.contains(false)));
   }
 
   private CompletionStage<Boolean> unlessAdministrator(

@@ -37,6 +37,7 @@ public record ShardedPasskeys(
     SessionRevoker sessionRevoker,
     SecurityNotices notices,
     LoginPolicy.Lookup policies,
+    FirstFactorGuard guard,
     PasskeyIndex index,
     PasskeyChallenges challenges,
     RollingUpgradeGate upgrade,
@@ -69,7 +70,9 @@ public record ShardedPasskeys(
     return upgrade.orRefuse(
         Feature.SIGN_IN_SECURITY,
         () ->
-            userHandle(account, logins)
+            guard
+                .requireInTime(account, logins)
+                .thenCompose(allowed -> userHandle(account, logins))
                 .thenCombine(
                     challenges.issue(purpose(account, logins, session, site)),
                     (handle, challenge) ->

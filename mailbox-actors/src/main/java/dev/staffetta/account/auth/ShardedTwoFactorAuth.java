@@ -28,6 +28,7 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
   private final CredentialStore credentialStore;
   private final SessionRevoker sessionRevoker;
   private final LoginPolicy.Lookup policies;
+  private final FirstFactorGuard guard;
   private final RollingUpgradeGate upgrade;
   private final SecurityNotices notices;
 
@@ -35,11 +36,13 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
       CredentialStore credentialStore,
       SessionRevoker sessionRevoker,
       LoginPolicy.Lookup policies,
+      FirstFactorGuard guard,
       RollingUpgradeGate upgrade,
       SecurityNotices notices) {
     this.credentialStore = credentialStore;
     this.sessionRevoker = sessionRevoker;
     this.policies = policies;
+    this.guard = guard;
     this.upgrade = upgrade;
     this.notices = notices;
   }
@@ -63,7 +66,11 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
   public CompletionStage<Enrolment> enrol(AccountId account) {
     String secret = Totp.secret();
     return credentialStore
-        .change(account, replyTo -> new EnrolSecondFactor(secret, replyTo))
+        .of(account)
+        .thenCompose(current -> guard.requireInTime(account, current.logins()))
+        .thenCompose(
+            allowed ->
+                credentialStore.change(account, replyTo -> new EnrolSecondFactor(secret, replyTo)))
         .thenApply(done -> new Enrolment(secret, Totp.uri(account, secret)));
   }
 

@@ -24,12 +24,14 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -191,47 +193,73 @@ public final class AccessControl implements AdminRights {
                     : directory
                         .findAccount(reader)
                         .thenCompose(
-                            found -> Stages.flatMap(found.stream().toList(), this::administeredBy))
+                            found -> Stages.flatMap(found.stream().toList(), this::usableRolesOf))
                         .thenCombine(
                             callersOf(reader.domain()),
                             (ofReader, callers) ->
                                 callers.stream()
+                                    .filter(caller -> !caller.isReadOnly())
                                     .filter(
                                         caller -> ofReader.stream().allMatch(caller::administers))
                                     .allMatch(
                                         caller -> domains.stream().allMatch(caller::administers))));
   }
 
-  /** The roles that an account could have granted, because their grantor is not known. */
-  public CompletionStage<List<String>> suspectRoles(AccountId account) {
+  @Override
+  public CompletionStage<Map<String, Instant>> rolesOf(AccountId account) {
     return resolver
         .rolesOf(account)
+        .thenApply(
+            grants ->
+                grants.stream()
+                    .collect(
+                        Collectors.toMap(
+                            grant -> grant.tenancy().domain(),
+                            grant -> Instant.ofEpochMilli(grant.sinceMillis()))));
+  }
+
+  /** A role that waits for a new password protects nothing from whoever knows the present one. */
+  private CompletionStage<List<String>> usableRolesOf(AccountId account) {
+    return resolver
+        .administratorOf(account)
+        .thenApply(found -> found.map(Caller::domains).orElse(List.of()));
+  }
+
+  /**
+   * The roles that an account could have granted, because their grantor is not known. Its own
+   * domain is searched even without a role, since an intruder may have removed that.
+   */
+  public CompletionStage<List<String>> suspectRoles(AccountId account) {
+    return administeredBy(account)
         .thenCompose(
-            own ->
+            domains ->
                 Stages.flatMap(
-                    own,
-                    role ->
-                        administrators
-                            .list(role.tenancy())
-                            .thenCompose(
-                                all ->
-                                    Stages.map(
-                                        all.stream()
-                                            .filter(
-                                                other ->
-                                                    other.grant().isSuspect()
-                                                        && !other.account().equals(account))
-                                            .toList(),
-                                        other -> directory.withCurrentAddress(other.account())))
-                            .thenApply(
-                                others ->
-                                    others.stream()
-                                        .map(
-                                            other ->
-                                                other.address()
-                                                    + " administers "
-                                                    + role.tenancy().domain())
-                                        .toList())));
+                    Stream.concat(Stream.of(account.domain()), domains.stream())
+                        .distinct()
+                        .toList(),
+                    domain -> suspectRoles(account, domain, domains.contains(domain))));
+  }
+
+  private CompletionStage<List<String>> suspectRoles(
+      AccountId account, String domain, boolean hasRole) {
+    Predicate<Grant> isSuspect =
+        grant ->
+            hasRole ? grant.isSuspect() : grant.inheritedFrom().equals(Optional.of(account.key()));
+    return tenancies
+        .find(domain)
+        .thenCompose(tenancy -> Stages.flatMap(tenancy.stream().toList(), administrators::list))
+        .thenCompose(
+            all ->
+                Stages.map(
+                    all.stream()
+                        .filter(
+                            other ->
+                                isSuspect.test(other.grant()) && !other.account().equals(account))
+                        .toList(),
+                    other ->
+                        directory
+                            .withCurrentAddress(other.account())
+                            .thenApply(current -> current.address() + " administers " + domain)));
   }
 
   /**
@@ -415,11 +443,7 @@ public final class AccessControl implements AdminRights {
     CompletionStage<List<Optional<Caller>>> ofTokens =
         tenancies
             .find(domain)
-            .thenCompose(
-                tenancy ->
-                    Stages.flatMap(
-                        tenancy.stream().toList(),
-                        found -> tokens.list(found.id(), "", "", 2 * TokenIssuer.MAX_PER_SCOPE)))
+            .thenCompose(tenancy -> Stages.flatMap(tenancy.stream().toList(), this::tokensOf))
             .thenCompose(
                 all ->
                     Stages.map(
@@ -430,6 +454,10 @@ public final class AccessControl implements AdminRights {
             ofTokens,
             (some, others) ->
                 Stream.concat(some.stream(), others.stream()).flatMap(Optional::stream).toList());
+  }
+
+  CompletionStage<List<StoredToken>> tokensOf(Tenancy tenancy) {
+    return tokens.list(tenancy.id(), "", "", 2 * TokenIssuer.MAX_PER_SCOPE);
   }
 
   /** The access that a token gives now. */

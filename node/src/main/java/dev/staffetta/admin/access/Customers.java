@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 
 /** Finds the domains that one customer controls, by the tokens and administrators they share. */
 public record Customers(AccessControl access) {
-  private static final int MAX_TOKENS = 100;
-
   /** The domain that stands for all those of this domain's customer: the first by name. */
   public CompletionStage<String> firstDomainOf(String domain) {
     return access
@@ -36,8 +34,7 @@ public record Customers(AccessControl access) {
             .administratorsOf(tenancy.domain())
             .thenCompose(accounts -> Stages.flatMap(accounts, access::administeredBy));
     return access
-        .tokens
-        .list(tenancy.id(), "", "", MAX_TOKENS)
+        .tokensOf(tenancy)
         .thenApply(
             tokens ->
                 tokens.stream()

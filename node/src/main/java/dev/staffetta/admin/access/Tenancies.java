@@ -1,5 +1,6 @@
 package dev.staffetta.admin.access;
 
+import dev.staffetta.account.auth.LoginPolicy;
 import dev.staffetta.admin.endpoint.Tenancy;
 import dev.staffetta.async.Stages;
 import dev.staffetta.domain.registry.DomainRemovals;
@@ -57,9 +58,7 @@ final class Tenancies {
   CompletionStage<Boolean> requiresFactor(Tenancy tenancy, Instant now) {
     return settings
         .cached(tenancy.domain())
-        .thenApply(
-            found ->
-                found.twoFactorDeadline().filter(deadline -> !deadline.isAfter(now)).isPresent());
+        .thenApply(found -> LoginPolicy.of(found).isPastDeadline(now));
   }
 
   CompletionStage<Boolean> isHosted(String domain) {

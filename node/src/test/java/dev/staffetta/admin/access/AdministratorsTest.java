@@ -221,11 +221,11 @@ class AdministratorsTest {
         .ok("PUT " + grant(domain).replace("boss", "heir"));
     ApiClient heir = NODE.logIn("heir@" + domain);
 
-    heir.ok("DELETE " + grant(domain));
-    heir.ok("PUT " + grant(domain));
-
-    assertThat(tenant.ok("POST /v1/accounts/boss@" + domain + "/secure", "{}").toString())
-        .contains("heir@" + domain + " administers");
+    for (String method : List.of("DELETE ", "PUT ")) {
+      heir.ok(method + grant(domain));
+      assertThat(tenant.ok("POST /v1/accounts/boss@" + domain + "/secure", "{}").toString())
+          .containsOnlyOnce("heir@" + domain + " administers");
+    }
     heir.ok(WHO);
     tenant.ok("DELETE /v1/tokens/first");
     assertThat(heir.status(WHO)).isEqualTo(401);

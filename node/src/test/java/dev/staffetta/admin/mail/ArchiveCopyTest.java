@@ -166,6 +166,47 @@ class ArchiveCopyTest {
   }
 
   @Test
+  void noMailOfAnotherDomainsAdministratorIsCopiedWhileATenantCanReadTheArchive() throws Exception {
+    ApiClient tenant = archiving("guarded.example", "ann", "boss");
+    NODE.tenant("wider.example");
+    String login = "{'password':'" + TestNode.PASSWORD + "'}";
+    tenant.ok("PUT /v1/accounts/archive@guarded.example/password", login);
+    script(
+        tenant, "boss@guarded.example", "require \\\"vacation\\\"; vacation \\\"Away today\\\";");
+    for (String name : List.of("boss", "archive")) {
+      NODE.root().ok("PUT /v1/domains/wider.example/administrators/" + name + "@guarded.example");
+    }
+
+    mail.submit(
+        "ann@guarded.example",
+        "To: boss@guarded.example\r\nSubject: Shared\r\n\r\nHello\r\n",
+        "boss@guarded.example");
+    mail.receive(
+        "To: boss@guarded.example\r\nSubject: Private\r\n\r\nHello\r\n", "boss@guarded.example");
+
+    eventually(
+        () ->
+            assertThat(NODE.root().send("GET /metrics", "").body())
+                .contains("staffetta_archive_copies_total{result=\"withheld\"} 2"));
+    assertThat(copies("guarded.example"))
+        .anyMatch(copy -> copy.original().contains("Shared"))
+        .noneMatch(copy -> copy.original().contains("Private"));
+  }
+
+  @Test
+  void aReadOnlyTokenKeepsNoMailOutOfTheArchive() throws Exception {
+    archiving("watched.example", "boss");
+    NODE.tenant("second.example");
+    NODE.root().ok("DELETE /v1/tokens/watched.example");
+    NODE.root().issue("{'name':'dashboard','domains':['watched.example'],'readOnly':true}");
+    NODE.root().ok("PUT /v1/domains/second.example/administrators/boss@watched.example");
+
+    mail.receive("Subject: Kept\r\n\r\nHello\r\n", "boss@watched.example");
+
+    assertThat(copies("watched.example")).hasSize(1);
+  }
+
+  @Test
   void whatAScriptRemovesBeforeARedirectStaysOutOfTheNextArchive() throws Exception {
     ApiClient tenant = archiving("editing.example", "ann");
     archiving("edited.example", "zoe");

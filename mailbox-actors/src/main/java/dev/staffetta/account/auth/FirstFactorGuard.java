@@ -1,0 +1,48 @@
+package dev.staffetta.account.auth;
+
+import dev.staffetta.account.LoginState;
+import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
+import dev.staffetta.ports.DomainSettingsStore;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Refuses an administrator's first second factor once a domain that they administer no longer lets
+ * a password set one up. Otherwise a stolen password would lead there by way of its own domain.
+ *
+ * @param isEnforced false until an administrator can reopen the period
+ */
+public record FirstFactorGuard(
+    ProtectedAccounts administrators,
+    DomainSettingsStore domains,
+    BooleanSupplier isEnforced,
+    Clock clock) {
+
+  CompletionStage<Void> requireInTime(AccountId account, LoginState logins) {
+    if (logins.requiresSecondFactor() || !isEnforced.getAsBoolean()) {
+      return Stages.done();
+    }
+    Instant now = clock.instant();
+    return administrators
+        .allRolesMatch(
+            account,
+            (domain, since) ->
+                domains
+                    .cached(domain)
+                    .thenApply(LoginPolicy::of)
+                    .thenApply(
+                        policy ->
+                            domain.equals(account.domain())
+                                || now.isBefore(since.plus(LoginPolicy.ENROLMENT_PERIOD))
+                                || policy.allowsEnrolment(logins, now)))
+        .thenAccept(
+            isInTime -> {
+              if (!isInTime) {
+                throw LoginPolicy.enrolmentIsOver();
+              }
+            });
+  }
+}
