@@ -353,7 +353,7 @@ public sealed interface AccountCommand extends EntityMessage
     }
   }
 
-  /** Asks whether a new account may use this entity's key. */
+  /** Asks whether a new account may use this entity's key. Only nodes of 0.4.0 send it. */
   record IsKeyFree(ActorRef<EntityReply<Boolean>> replyTo) implements Read<Boolean> {
     @Override
     public Boolean answer(AccountState state, AccountContext context) {

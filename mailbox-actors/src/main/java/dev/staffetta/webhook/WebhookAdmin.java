@@ -66,8 +66,8 @@ public final class WebhookAdmin {
   /**
    * Adds an endpoint, which gets every event that happens after the stage completes.
    *
-   * @param creator a domain's endpoint is disabled when they lose access to the domain @throws
-   *     IllegalArgumentException if the URL or an event type is not valid
+   * @param creator a domain's endpoint is disabled when they lose access to the domain
+   * @throws IllegalArgumentException if the URL or an event type is not valid
    */
   public CompletionStage<WebhookSecret> add(
       Owner owner, String url, List<String> events, Authority creator) {

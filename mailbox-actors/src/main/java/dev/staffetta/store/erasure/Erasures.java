@@ -115,7 +115,7 @@ public final class Erasures {
    *
    * @return false if the erasure is pending, or the name is a retired key
    */
-  public CompletionStage<Boolean> release(String owner) {
+  private CompletionStage<Boolean> release(String owner) {
     return CompareAndSet.retry(MAX_ATTEMPTS, () -> read(owner).thenCompose(this::release));
   }
 
