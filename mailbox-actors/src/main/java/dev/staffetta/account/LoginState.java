@@ -138,6 +138,11 @@ public record LoginState(
     laterHolder = laterHolder.filter(holder -> !holder.equals(Holder.FIRST));
   }
 
+  /** Whether the present password was set by a handover. */
+  public boolean isJustHandedOver() {
+    return passwordChanges > 0 && !holder().hadPassword(passwordChanges - 1);
+  }
+
   public Holder holder() {
     return laterHolder.orElse(Holder.FIRST);
   }

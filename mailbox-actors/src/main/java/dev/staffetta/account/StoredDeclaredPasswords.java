@@ -43,10 +43,10 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
 
   /** What a file may still declare, although somebody has changed the password since. */
   private static final AccountDataCodec<List<String>> REPLACED =
-      AccountDataCodec.lines(AccountDataTypes.REPLACED_PASSWORD);
+      AccountDataCodec.lines(AccountDataTypes.REPLACED_PASSWORDS);
 
   /** Each costs a login to check. */
-  private static final int MAX_ENDED = 6;
+  private static final int MAX_HASHES = 16;
 
   /** Matches the weak hash schemes that have a salt. */
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
@@ -155,15 +155,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(
             fingerprint ->
                 accountData.update(
-                    account, FINGERPRINT, old -> Optional.of(fingerprint.toString())))
-        .thenCompose(recorded -> recordPassword(account));
-  }
-
-  @Override
-  public CompletionStage<Void> recordPassword(AccountId account) {
-    return accountData.canStore(AccountDataTypes.REPLACED_PASSWORD)
-        ? accountData.update(account, REPLACED, old -> List.of())
-        : Stages.done();
+                    account, FINGERPRINT, old -> Optional.of(fingerprint.toString())));
   }
 
   @Override
@@ -185,7 +177,9 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenApply(matches -> !matches.isEmpty());
   }
 
-  /** Keeps the present password, and the last declared one, from being declared again. */
+  /**
+   * Keeps the present password, and those that administrators have set, from being declared again.
+   */
   public CompletionStage<Void> rememberEnded(AccountId account) {
     if (!accountData.canStore(AccountDataTypes.ENDED_PASSWORDS)) {
       return Stages.done();
@@ -196,8 +190,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
                 currentHashes(account),
                 accountData.read(account, ENDED)),
             hashes -> hashes)
-        .thenCompose(
-            all -> store(account, ENDED, all.stream().distinct().limit(MAX_ENDED).toList()));
+        .thenCompose(all -> store(account, ENDED, all));
   }
 
   /** Deletes the fingerprint. Must be called before the password is changed in any other way. */
@@ -206,17 +199,29 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
         .thenCompose(kept -> accountData.update(account, FINGERPRINT, old -> Optional.empty()));
   }
 
+  /** A user's own passwords are left out, or an intruder could push out the one that has leaked. */
   private CompletionStage<Void> rememberReplaced(AccountId account) {
-    if (!accountData.canStore(AccountDataTypes.REPLACED_PASSWORD)) {
+    if (!accountData.canStore(AccountDataTypes.REPLACED_PASSWORDS)) {
       return Stages.done();
     }
-    return accountData
-        .read(account, REPLACED)
+    return credentialStore
+        .of(account)
         .thenCompose(
-            earlier ->
-                earlier.isEmpty()
-                    ? currentHashes(account).thenCompose(hashes -> store(account, REPLACED, hashes))
-                    : Stages.done());
+            current ->
+                accountData
+                    .read(account, REPLACED)
+                    .thenCompose(
+                        earlier ->
+                            earlier.isEmpty() || current.logins().isJustHandedOver()
+                                ? currentHashes(account)
+                                    .thenCompose(
+                                        hashes ->
+                                            store(
+                                                account,
+                                                REPLACED,
+                                                Stream.concat(hashes.stream(), earlier.stream())
+                                                    .toList()))
+                                : Stages.done()));
   }
 
   /** The password's hash, made slow if it is a weak one, and its fingerprint. */
@@ -240,12 +245,13 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   /** A full disk must not prevent a new password. */
   private CompletionStage<Void> store(
       AccountId account, AccountDataCodec<List<String>> codec, List<String> hashes) {
+    List<String> newest = hashes.stream().distinct().limit(MAX_HASHES).toList();
     return accountData
         .change(
             account,
             codec,
             old ->
-                new Change<>(Optional.of(hashes), Optional.empty(), true, /* isRevocation= */ true))
+                new Change<>(Optional.of(newest), Optional.empty(), true, /* isRevocation= */ true))
         .thenAccept(stored -> {});
   }
 

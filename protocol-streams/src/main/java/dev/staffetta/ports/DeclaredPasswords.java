@@ -19,7 +19,7 @@ public interface DeclaredPasswords {
   CompletionStage<Boolean> hasHash(AccountId account, String hash);
 
   /**
-   * Whether this password or hash was the account's own, or the last declared one, when it was
+   * Whether this password or hash was the account's own, or one that it had been given, when it was
    * recently secured or offboarded.
    */
   CompletionStage<Boolean> wasEnded(AccountId account, String secret, boolean isHash);
@@ -29,7 +29,4 @@ public interface DeclaredPasswords {
 
   /** Records that a new account was imported with this hash, for {@link #hasHash}. */
   CompletionStage<Void> recordHash(AccountId account, String hash);
-
-  /** Records that the account's present password is the declared one, for {@link #wasEnded}. */
-  CompletionStage<Void> recordPassword(AccountId account);
 }

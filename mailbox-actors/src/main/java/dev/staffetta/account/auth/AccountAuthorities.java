@@ -90,10 +90,7 @@ public record AccountAuthorities(
     return credentials
         .of(account)
         .thenApply(Credentials::logins)
-        .thenApply(
-            logins ->
-                !logins.holder().hadPassword(logins.passwordChanges() - 1)
-                    && logins.passwordChanges() > 0);
+        .thenApply(LoginState::isJustHandedOver);
   }
 
   private CompletionStage<Status> check(Authority authority, AccountId account) {

@@ -149,11 +149,7 @@ record AccountPlanner(
           Step.of(
                   Phase.PASSWORDS,
                   change,
-                  () ->
-                      ports
-                          .directory()
-                          .handOver(account, plain.text(), OptionalLong.empty())
-                          .thenCompose(set -> passwords.recordPassword(account)))
+                  () -> ports.directory().handOver(account, plain.text(), OptionalLong.empty()))
               .onlyIf(
                   () ->
                       isNew(

@@ -78,12 +78,18 @@ class SecureAccountTest {
     String domain = key + ".example";
     String eve = "eve@" + domain;
     FIXTURE.tenant(domain);
-    for (String password : List.of("the first declared one", "the second declared one")) {
+    for (String password :
+        List.of("the first declared one", "the second declared one", "the third, set before")) {
       byte[] digest = MessageDigest.getInstance("SHA-1").digest(password.getBytes(UTF_8));
       String secret =
           scheme.isEmpty() ? password : scheme + Base64.getEncoder().encodeToString(digest);
       String file =
           "{'domains':{'%s':{'accounts':{'eve':{'%s':'%s'}}}}}".formatted(domain, key, secret);
+      if (password.contains("third")) {
+        FIXTURE
+            .root()
+            .ok("PUT /v1/accounts/" + eve + "/password", "{'password':'" + password + "'}");
+      }
       FIXTURE.root().ok("POST /v1/apply", file);
       assertThat(logsIn(eve, password)).isTrue();
       for (String changed : List.of("the intruder's", "the intruder's second")) {

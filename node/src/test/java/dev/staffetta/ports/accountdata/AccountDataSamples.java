@@ -39,7 +39,7 @@ record AccountDataSamples(TestNode node, Path dataDirectory, AccountId account) 
       case "rules" -> run("account", "senders", "block", address, MARKER);
       case "identities" -> put(codec, "{\"sample\":{\"name\":\"Sample\"}}");
       case "display-name" -> run("account", "name", address, "Sample Name");
-      case "replaced-password", "ended-passwords", "login-issuers" -> put(codec, "sample");
+      case "replaced-passwords", "ended-passwords", "login-issuers" -> put(codec, "sample");
       case "language" -> put(codec, "de");
       case "organizer-id" -> put(codec, "0".repeat(32));
       case "counted-invitation" -> put(codec, "record\n1");

@@ -176,15 +176,11 @@ public final class AccountDataTypes {
   public static final AccountDataType DECLARED_PASSWORD =
       value("declared-password", "the fingerprint of a declared password hash", SMALL, ANY_LEVEL)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
-  public static final AccountDataType REPLACED_PASSWORD =
-      value(
-              "replaced-password",
-              "the hash of the first or last declared password, once changed",
-              SMALL,
-              7)
+  public static final AccountDataType REPLACED_PASSWORDS =
+      value("replaced-passwords", "the hashes of passwords that it was given", LARGE, 7)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
   public static final AccountDataType ENDED_PASSWORDS =
-      value("ended-passwords", "the hashes of passwords that securing has ended", SMALL, 7)
+      value("ended-passwords", "the hashes of passwords that securing has ended", LARGE, 7)
           .declare(Restore.INTERNAL, Undelete.KEEP, Export.OMIT, Purge.ERASE, Secure.HARMLESS);
 
   public static final AccountDataType LOGIN_ISSUERS =

@@ -146,7 +146,8 @@ final class AccountActions {
       user.state = State.ACTIVE;
       user.hasUsedBrowser = false;
       user.isOffboarded = false;
-      user.burnt = Optional.empty();
+      user.declared = Optional.empty();
+      user.isDeclaredEnded = false;
     }
   }
 
@@ -159,7 +160,8 @@ final class AccountActions {
         user.password = Optional.empty();
         user.codes = Optional.empty();
         user.copiesTo.clear();
-        user.burnt = Optional.empty();
+        user.declared = Optional.empty();
+        user.isDeclaredEnded = false;
         user.isOffboarded = false;
         user.hasUsedBrowser = false;
       }
@@ -175,7 +177,7 @@ final class AccountActions {
             .formatted(user.tenant.domain, user.address.split("@", 2)[0], password);
     if (user.exists()
         && World.send(world.operator, "POST /v1/apply", file).isPresent()
-        && user.burnt.isEmpty()
+        && !user.isDeclaredEnded
         && !user.password.equals(Optional.of(password))) {
       user.declared = Optional.of(password);
       handOver(world, user, password, Optional.empty(), step);
@@ -245,8 +247,7 @@ final class AccountActions {
 
   private static void endEverything(World world, User user, Step step) {
     user.end(Ending.SECURING, step.action());
-    user.burnt =
-        user.burnt.or(() -> user.declared.filter(any -> user.declared.equals(user.password)));
+    user.isDeclaredEnded = user.declared.isPresent();
     user.password = Optional.empty();
     user.codes = Optional.empty();
     user.copiesTo.clear();

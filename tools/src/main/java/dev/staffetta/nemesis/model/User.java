@@ -39,10 +39,12 @@ final class User {
   /** The phase in which an administrator has last let the user in. */
   int handedOverIn = -1;
 
-  /** The password that a file for {@code apply} has, if the account was secured since. */
-  Optional<String> burnt = Optional.empty();
-
+  /** The password in the file for {@code apply}. */
   Optional<String> declared = Optional.empty();
+
+  /** Whether the account was secured since it first got that password. */
+  boolean isDeclaredEnded;
+
   State state = State.ACTIVE;
   boolean hasHadRole;
   boolean isOffboarded;
