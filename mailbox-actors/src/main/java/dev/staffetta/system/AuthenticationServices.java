@@ -7,13 +7,13 @@ import dev.staffetta.account.auth.AccountLocator;
 import dev.staffetta.account.auth.Authenticator;
 import dev.staffetta.account.auth.DisplayNameSync;
 import dev.staffetta.account.auth.EnrolmentAtLogin;
-import dev.staffetta.account.auth.FirstFactorGuard;
 import dev.staffetta.account.auth.LoginPolicy;
 import dev.staffetta.account.auth.OidcSingleSignOn;
 import dev.staffetta.account.auth.PasskeyAuthenticator;
 import dev.staffetta.account.auth.ProtectedAccounts;
 import dev.staffetta.account.auth.ProviderAccessGuard;
 import dev.staffetta.account.auth.RecentMailClients;
+import dev.staffetta.account.auth.RoleFactorGuard;
 import dev.staffetta.account.auth.SessionRechecker;
 import dev.staffetta.account.auth.SessionRevoker;
 import dev.staffetta.account.auth.ShardedAccountSessions;
@@ -180,8 +180,8 @@ final class AuthenticationServices implements AutoCloseable {
     Tables tables = new Tables(node.store());
     PasskeyIndex index = new PasskeyIndex(tables);
     PasskeyChallenges challenges = new PasskeyChallenges(tables, clock);
-    FirstFactorGuard firstFactors =
-        new FirstFactorGuard(
+    RoleFactorGuard roleFactors =
+        new RoleFactorGuard(
             new ProtectedAccounts(accountData, node.adminRights()),
             domainSettings,
             node.upgradeGate().of(Feature.HOLDER_EPOCHS),
@@ -192,7 +192,7 @@ final class AuthenticationServices implements AutoCloseable {
             revocations,
             notices,
             policies,
-            firstFactors,
+            roleFactors,
             index,
             challenges,
             node.upgradeGate(),
@@ -212,7 +212,7 @@ final class AuthenticationServices implements AutoCloseable {
             clock);
     this.twoFactorAuth =
         new ShardedTwoFactorAuth(
-            credentials, revocations, policies, firstFactors, node.upgradeGate(), notices);
+            credentials, revocations, policies, roleFactors, node.upgradeGate(), notices);
     this.loginSecurity =
         new LoginSecurity(
             passkeys,

@@ -1,7 +1,9 @@
 package dev.staffetta.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.account.password.Totp;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.model.AccountId;
@@ -9,6 +11,7 @@ import dev.staffetta.node.TestNode;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
 import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.sharding.Feature;
+import dev.staffetta.system.MailSystem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +67,13 @@ class EnrolmentPeriodTest {
     NODE.root().ok("DELETE /v1/accounts/boss@lax.example/two-factor");
     assertThat(boss.session(boss.tryPassword("")).send("POST /login/two-factor", proof).body())
         .contains("secret");
+    MailSystem mail = NODE.node().mail();
+    AccountId account = new AccountId("boss@lax.example");
+    String secret = TestNode.await(mail.twoFactorAuth().enrol(account)).secret();
+    String code = Totp.code(Totp.bytes(secret), Instant.now().getEpochSecond() / 30);
+    TestNode.await(mail.twoFactorAuth().confirm(account, code));
+    assertThatThrownBy(() -> TestNode.await(mail.twoFactorAuth().removeTotp(account)))
+        .hasMessageContaining("requires a second factor");
   }
 
   private static void backdateRoles(String address, String millis) {

@@ -37,7 +37,7 @@ public record ShardedPasskeys(
     SessionRevoker sessionRevoker,
     SecurityNotices notices,
     LoginPolicy.Lookup policies,
-    FirstFactorGuard guard,
+    RoleFactorGuard guard,
     PasskeyIndex index,
     PasskeyChallenges challenges,
     RollingUpgradeGate upgrade,
@@ -197,7 +197,9 @@ public record ShardedPasskeys(
   private CompletionStage<Done> delete(AccountId account, String id, Optional<String> session) {
     return policies
         .of(account)
-        .thenApply(policy -> session.isPresent() && policy.requiresFactor())
+        .thenCombine(
+            guard.requiresFactor(account),
+            (policy, byRole) -> session.isPresent() && (byRole || policy.requiresFactor()))
         .thenCompose(
             needsFactor ->
                 credentialStore.change(

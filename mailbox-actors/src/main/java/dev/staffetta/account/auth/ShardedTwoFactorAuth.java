@@ -28,7 +28,7 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
   private final CredentialStore credentialStore;
   private final SessionRevoker sessionRevoker;
   private final LoginPolicy.Lookup policies;
-  private final FirstFactorGuard guard;
+  private final RoleFactorGuard guard;
   private final RollingUpgradeGate upgrade;
   private final SecurityNotices notices;
 
@@ -36,7 +36,7 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
       CredentialStore credentialStore,
       SessionRevoker sessionRevoker,
       LoginPolicy.Lookup policies,
-      FirstFactorGuard guard,
+      RoleFactorGuard guard,
       RollingUpgradeGate upgrade,
       SecurityNotices notices) {
     this.credentialStore = credentialStore;
@@ -111,15 +111,21 @@ public final class ShardedTwoFactorAuth implements TwoFactorAuth {
   @Override
   public CompletionStage<Void> removeTotp(AccountId account) {
     return status(account)
-        .thenCompose(status -> removeTotp(account, status))
+        .thenCompose(
+            status ->
+                guard
+                    .requiresFactor(account)
+                    .thenCompose(
+                        byRole ->
+                            removeTotp(account, status, byRole || status.deadline().isPresent())))
         .thenAccept(done -> {});
   }
 
-  private CompletionStage<Done> removeTotp(AccountId account, Status status) {
+  private CompletionStage<Done> removeTotp(AccountId account, Status status, boolean needsFactor) {
     // Before that there are no passkeys, and no domain requires a factor.
     Function<ActorRef<EntityReply<Done>>, AccountCommand> removal =
         upgrade.isKnownToAllMembers(Feature.SIGN_IN_SECURITY)
-            ? replyTo -> new LoginCommand.RemoveTotp(status.deadline().isPresent(), replyTo)
+            ? replyTo -> new LoginCommand.RemoveTotp(needsFactor, replyTo)
             : ForgetSecondFactor::new;
     SecurityNotices.Kind kind =
         status.passkeys() > 0

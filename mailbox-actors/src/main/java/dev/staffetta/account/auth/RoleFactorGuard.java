@@ -10,17 +10,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Refuses an administrator's first second factor once a domain that they administer no longer lets
- * a password set one up. Otherwise a stolen password would lead there by way of its own domain.
+ * Applies the second factor that a domain requires to its administrators from other domains.
+ * Otherwise a stolen password would lead there by way of its own domain.
  *
  * @param isEnforced false until an administrator can reopen the period
  */
-public record FirstFactorGuard(
+public record RoleFactorGuard(
     ProtectedAccounts administrators,
     DomainSettingsStore domains,
     BooleanSupplier isEnforced,
     Clock clock) {
 
+  /** Whether the account must keep its last factor. */
+  CompletionStage<Boolean> requiresFactor(AccountId account) {
+    return administrators
+        .allRolesMatch(
+            account,
+            (domain, since) ->
+                domains.cached(domain).thenApply(found -> found.twoFactorDeadline().isEmpty()))
+        .thenApply(isOptional -> !isOptional);
+  }
+
+  /** Refuses a first factor once such a domain no longer lets the password set one up. */
   CompletionStage<Void> requireInTime(AccountId account, LoginState logins) {
     if (logins.requiresSecondFactor() || !isEnforced.getAsBoolean()) {
       return Stages.done();
