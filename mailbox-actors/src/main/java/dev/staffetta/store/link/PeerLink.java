@@ -96,6 +96,11 @@ final class PeerLink {
    */
   private record ConnectAttempt(
       CompletableFuture<Channel> connected, Optional<Channel> connection) {
+    @SuppressWarnings("ReferenceEquality") // A future has only its identity.
+    boolean completes(CompletableFuture<Channel> future) {
+      return connected == future;
+    }
+
     boolean isOver(Channel channel) {
       return connection.filter(channel::equals).isPresent();
     }
@@ -226,8 +231,7 @@ final class PeerLink {
                   if (lookupFailure == null) {
                     connect(hostAddress, connected);
                   } else {
-                    failAttempt(
-                        attempt -> attempt.connected.equals(connected), notFound(lookupFailure));
+                    failAttempt(attempt -> attempt.completes(connected), notFound(lookupFailure));
                   }
                 });
     return isFailing ? unreachable() : connected;
@@ -259,8 +263,7 @@ final class PeerLink {
       attempt = bootstrap.connect(hostAddress, target.getPort());
     } catch (RejectedExecutionException e) {
       failAttempt(
-          candidate -> candidate.connected.equals(connected),
-          new IOException("the node is stopping", e));
+          candidate -> candidate.completes(connected), new IOException("the node is stopping", e));
       return;
     }
     Channel connection = attempt.channel();
