@@ -74,6 +74,8 @@ final class Site implements AutoCloseable {
   /** Forgets the mail of earlier histories. A node may have renewed its certificate since. */
   void beginBatch() {
     earlierMail = sink.received().size();
+    // Their idle connections would keep the new ones waiting at admin.max-connections.
+    clients.values().forEach(HttpClient::shutdownNow);
     for (int node : cluster.numbers()) {
       clients.put(
           node,
