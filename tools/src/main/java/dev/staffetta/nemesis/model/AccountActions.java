@@ -151,7 +151,7 @@ final class AccountActions {
     }
   }
 
-  static void restore(World world, Step step) throws IOException {
+  static void restore(World world, Step step) throws IOException, InterruptedException {
     User user = world.user(step);
     if (world.phase > 0 && !user.exists()) {
       world.site.withBackup("restore", "--account", user.address);

@@ -43,7 +43,7 @@ enum Action {
 
   /** Carries out a step, and updates the model if the product says that it has worked. */
   interface Effect {
-    void run(World world, Step step) throws IOException;
+    void run(World world, Step step) throws IOException, InterruptedException;
   }
 
   @SuppressWarnings("ImmutableEnumChecker") // It has no state.

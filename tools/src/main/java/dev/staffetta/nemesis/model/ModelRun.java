@@ -46,7 +46,7 @@ public final class ModelRun implements AutoCloseable {
       this.steps = steps;
     }
 
-    Replay run(int phase) throws IOException {
+    Replay run(int phase) throws IOException, InterruptedException {
       if (world.isEmpty()) {
         world = Optional.of(new World(site, worlds.incrementAndGet()));
       }
@@ -60,7 +60,7 @@ public final class ModelRun implements AutoCloseable {
       return this;
     }
 
-    private void run(World current, int phase) throws IOException {
+    private void run(World current, int phase) throws IOException, InterruptedException {
       current.phase = phase;
       current.lastEvent = "the passing of time";
       current.users.forEach(user -> Checks.ofUser(current, user));

@@ -6,6 +6,7 @@ import dev.staffetta.cli.CliRun;
 import dev.staffetta.load.Argon2Cost;
 import dev.staffetta.nemesis.Await;
 import dev.staffetta.nemesis.fault.ProcessCluster;
+import dev.staffetta.process.CliProcess;
 import dev.staffetta.process.ServerProcess;
 import dev.staffetta.relay.route.ZoneServer;
 import dev.staffetta.smtp.sink.SinkScript;
@@ -13,6 +14,7 @@ import dev.staffetta.smtp.sink.SmtpSink;
 import dev.staffetta.web.WebClient;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
@@ -37,6 +40,7 @@ final class Site implements AutoCloseable {
   final ProcessCluster cluster;
   final List<DescribedOperation> routes;
 
+  private final Path program;
   private final ZoneServer dns = ZoneServer.start();
   private final SmtpSink sink =
       SmtpSink.start(new SinkScript().recipient(DEFERRED, "450 4.2.0 later"));
@@ -46,6 +50,7 @@ final class Site implements AutoCloseable {
 
   /** The settings are the defaults, except for the surroundings and the cost of logins. */
   Site(Path program, Path directory, int nodes) throws IOException, InterruptedException {
+    this.program = program;
     // The sender of inbound mail is an ordinary, well-kept server.
     dns.add("remote.example", "TXT", "\"v=spf1 ip4:127.0.0.1 -all\"")
         .add("remote.example", "A", "127.0.0.1")
@@ -113,21 +118,29 @@ final class Site implements AutoCloseable {
     return Instant.now().plus(offset);
   }
 
-  void backUp() throws IOException {
-    withBackup("backup", "create").succeeded();
+  void backUp() throws IOException, InterruptedException {
+    Optional<String> failure = withBackup("backup", "create");
+    if (failure.isPresent()) {
+      throw new IOException(failure.get());
+    }
   }
 
-  CliRun withBackup(String... command) throws IOException {
+  /** Runs a command of the tested release, and returns its error if it fails. */
+  Optional<String> withBackup(String... command) throws IOException, InterruptedException {
     Path directory = cluster.directory();
-    return CliRun.of(
-        List.of(command),
-        directory.resolve("backups"),
-        "--key-file",
-        directory.resolve("backup.key"),
-        "--url",
-        operator(1).origin(),
-        "--token",
-        cluster.process(1).adminToken());
+    List<String> arguments = new ArrayList<>(List.of(command));
+    arguments.addAll(List.of(directory + "/backups", "--key-file", directory + "/backup.key"));
+    arguments.addAll(CliProcess.at(cluster.process(1)));
+    if (cluster.process(1).hasThisVersion()) {
+      return Optional.of(CliRun.of(arguments)).filter(run -> run.exitCode() != 0).map(CliRun::err);
+    }
+    Path log = Files.createTempFile(directory, "cli", ".txt");
+    try (CliProcess cli = new CliProcess(program, log, ProcessCluster.JAVA_OPTIONS, arguments)) {
+      cli.await();
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(e.getMessage());
+    }
   }
 
   void jumpClocks() throws IOException, InterruptedException {
