@@ -538,6 +538,11 @@ public final class MailSystem implements AutoCloseable {
     wiring.adminRights.complete(rights);
   }
 
+  /** Adds an idempotent step to each removal of an account that is not refused. */
+  public void beforeEachRemoval(Function<AccountId, CompletionStage<Void>> step) {
+    wiring.accounts.beforeEachRemoval(step);
+  }
+
   public CredentialReset credentialReset() {
     return wiring.accounts.credentialReset;
   }

@@ -56,6 +56,7 @@ final class AdminAccessFactory {
                     .thenCompose(reset -> inspector.revokeAll(account))
                     .thenCompose(revoked -> access.demote(account)));
     mail.bindAdminRights(access);
+    mail.beforeEachRemoval(access::demote);
     services.bind(SupportAccess.class, supportAccess(system, mail, store));
     mail.startHoldNotices(access::administratorsOf);
     mail.quarantine().notifier().setAdministrators(access::administratorsOf);

@@ -150,15 +150,16 @@ final class DavHttpTest {
     client.get("/dav/").expect(200);
     BrowserSession browser = BrowserSession.logIn(server.web(), address);
     assertThat(browser.send("GET", "/dav/", "").statusCode()).isEqualTo(401);
+    String code = browser.enableTotp().get(0).asText();
     String password =
         WebClient.json(
                 browser.send(
                     "POST",
                     "/login/programs",
-                    "{'name':'phone','password':'" + TestNode.PASSWORD + "'}"))
+                    "{'name':'phone','password':'%s','code':'%s'}"
+                        .formatted(TestNode.PASSWORD, code)))
             .path("password")
             .asText();
-    browser.enableTotp();
     Awaitility.await().until(() -> client.get("/dav/").status() == 401);
     DavClient phone = DavNode.client(server.web(), address, password);
     phone.get("/dav/").expect(200);

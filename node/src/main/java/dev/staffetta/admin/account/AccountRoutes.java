@@ -1,7 +1,6 @@
 package dev.staffetta.admin.account;
 
 import dev.staffetta.account.password.RandomSecret;
-import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
@@ -246,7 +245,7 @@ public final class AccountRoutes implements Routes {
                 new OperatorRestrictions(services)
                     .requireMayRemove(request, directory)
                     .thenCompose(allowed -> request.inheritRoles())
-                    .thenCompose(kept -> remove(request.account()))),
+                    .thenCompose(kept -> directory.removeAccount(request.account()))),
         Endpoint.action(SET_PASSWORD, this::setPassword),
         Endpoint.of(
             GET_QUOTA, request -> directory.quota(request.account()).thenApply(QuotaResponse::of)),
@@ -346,14 +345,6 @@ public final class AccountRoutes implements Routes {
 
   private DisplayNames names() {
     return services.supplier(DisplayNames.class).get();
-  }
-
-  public CompletionStage<Void> remove(AccountId account) {
-    return services
-        .find(AccessControl.class)
-        .map(access -> access.demote(account))
-        .orElseGet(() -> CompletableFuture.completedStage(null))
-        .thenCompose(demoted -> directory.removeAccount(account));
   }
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {

@@ -69,7 +69,7 @@ record AccountPlanner(
                 Step.of(
                     mustRemoveFirst ? Phase.CLEAR_ACCOUNTS : Phase.REMOVE_ACCOUNTS,
                     new Change(line, "remove", "account", account.address(), ""),
-                    () -> ports.removeAccount().apply(account)));
+                    () -> ports.directory().removeAccount(account)));
           }
         });
   }

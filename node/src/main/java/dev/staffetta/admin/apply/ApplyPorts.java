@@ -19,7 +19,6 @@ import java.util.function.Function;
 /**
  * The ports through which a declaration is compared and applied.
  *
- * @param removeAccount removes an account and ends its role as a domain administrator
  * @param isOffboarded whether the account has ever been offboarded
  */
 public record ApplyPorts(
@@ -31,7 +30,6 @@ public record ApplyPorts(
     DeliveryService deliveries,
     Sharing sharing,
     DisplayNames names,
-    Function<AccountId, CompletionStage<Void>> removeAccount,
     Function<AccountId, CompletionStage<Boolean>> isOffboarded) {
   /** Whether an account is offboarded now. A file that nobody has updated must not undo that. */
   CompletionStage<Boolean> isLeaver(MailAddress address) {

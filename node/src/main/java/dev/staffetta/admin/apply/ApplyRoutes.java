@@ -1,6 +1,5 @@
 package dev.staffetta.admin.apply;
 
-import dev.staffetta.admin.account.AccountRoutes;
 import dev.staffetta.admin.endpoint.AdminJson;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminResponses;
@@ -97,7 +96,6 @@ public final class ApplyRoutes implements Routes {
             services.supplier(DeliveryService.class).get(),
             services.supplier(Sharing.class).get(),
             services.supplier(DisplayNames.class).get(),
-            new AccountRoutes(services)::remove,
             account -> services.supplier(Offboardings.class).get().hasBegun(account));
     Materializer materializer = request.materializer();
     Executor blocking =

@@ -190,8 +190,7 @@ final class ScimUsers implements ScimResources {
                     .thenRun(
                         () ->
                             requireNotSuspendedByOperator(user, "remove", Suspension::barsRemoval))
-                    .thenCompose(suspended -> context.access().demote(user.account()))
-                    .thenCompose(demoted -> context.directory().removeAccount(user.account())));
+                    .thenCompose(suspended -> context.directory().removeAccount(user.account())));
   }
 
   /** Refuses any account but one that an interrupted request has added for this user. */

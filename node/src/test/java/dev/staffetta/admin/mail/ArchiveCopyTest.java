@@ -386,8 +386,12 @@ class ArchiveCopyTest {
         .isEqualTo(403);
     assertThat(cli("domain", "set", "rules.example", "archive-address=zoe@victim.example").failed())
         .contains("must be at another server");
+    tenant.ok("PUT /v1/domains/rules.example/administrators/archive@rules.example");
     assertThat(tenant.send("DELETE /v1/accounts/archive@rules.example", "").body())
         .contains("gets the archive copies of rules.example");
+    assertThat(tenant.ok("GET /v1/domains/rules.example/administrators").toString())
+        .as("a refusal changes nothing")
+        .contains("archive@rules.example");
     assertThat(cli("account", "rename", "archive@rules.example", "new@rules.example").failed())
         .contains("gets the archive copies of rules.example");
 
