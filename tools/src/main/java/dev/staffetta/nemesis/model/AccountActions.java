@@ -153,6 +153,10 @@ final class AccountActions {
 
   static void restore(World world, Step step) throws IOException, InterruptedException {
     User user = world.user(step);
+    // Few histories would otherwise have a removed account at this step.
+    if (world.phase > 0 && user.exists() && step.variant() < 4) {
+      remove(world, step);
+    }
     if (world.phase > 0 && !user.exists()) {
       world.site.withBackup("restore", "--account", user.address);
       if (World.send(world.operator, "GET " + user.path(), "").isPresent()) {
