@@ -107,6 +107,9 @@ final class AccountActions {
     if (world.manage(admin, user, "DELETE " + user.path(), "").isPresent()) {
       inherit(admin, user, any -> true);
       user.state = State.REMOVED;
+      world.messages.stream()
+          .filter(message -> message.owners().contains(user))
+          .forEach(message -> message.protectedFrom().remove(user.tenant));
       user.isOnList = false;
       user.roles.clear();
       endRolesGrantedBy(world, user, any -> true);

@@ -1,5 +1,6 @@
 package dev.staffetta.nemesis.model;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +12,8 @@ import java.util.stream.Collectors;
  * @param subject unique, and also in the Message-ID
  * @param attachment the unique text of its blocked file, if it has one
  * @param owners the accounts that have sent it or were meant to get it
- * @param protectedFrom the tenants who could not read any of those accounts then
+ * @param protectedFrom the tenants who could not read any of those accounts then, until one is
+ *     removed and so loses its roles
  * @param remote the addresses elsewhere that may get it
  */
 record MarkedMessage(
@@ -31,7 +33,7 @@ record MarkedMessage(
         world.tenants.stream()
             .filter(tenant -> !(isForList && world.list.endsWith("@" + tenant.domain)))
             .filter(tenant -> owners.stream().noneMatch(user -> user.isWithin(Set.of(tenant))))
-            .collect(Collectors.toSet()),
+            .collect(Collectors.toCollection(HashSet::new)),
         owners.stream()
             .flatMap(user -> user.copiesTo.values().stream())
             .collect(Collectors.toSet()));
