@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stores archive copies in the archive accounts of domains. */
 public record ArchiveAccountWriter(
@@ -27,6 +29,7 @@ public record ArchiveAccountWriter(
     LocalDelivery localDelivery,
     ProtectedAccounts protectedAccounts,
     ArchiveMetrics metrics) {
+  private static final Logger log = LoggerFactory.getLogger(ArchiveAccountWriter.class);
 
   /**
    * Returns the name of the folder, or empty if the archive's readers may not have the mail of
@@ -47,6 +50,10 @@ public record ArchiveAccountWriter(
               }
               // The trace would show the message to the same readers.
               metrics.countWithheld();
+              log.warn(
+                  "{} gets no copy of mail of {}, which not all of its administrators may read",
+                  address,
+                  owners.getFirst());
               return CompletableFuture.completedStage(Optional.empty());
             });
   }

@@ -58,6 +58,7 @@ class AccountLoginCommandsTest {
         .isZero();
     assertThat(node.logsIn(ALICE, phone)).isTrue();
     assertThat(node.runWithPassword("third secret", "account", "passwd", ALICE)).isZero();
+    assertThat(node.err()).containsPattern("Removed \\d+ app password");
     assertThat(node.logsIn(ALICE, phone)).isFalse();
     assertThat(node.logsIn(ALICE, "third secret")).isTrue();
 

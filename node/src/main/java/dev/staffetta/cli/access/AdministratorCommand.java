@@ -66,7 +66,7 @@ public final class AdministratorCommand implements Runnable {
     return switch (String.valueOf(administrator.state())) {
       case "ended" -> " (ended with the access of whoever granted it; add it again to keep it)";
       case "needs-password" ->
-          " (waits for a new password, because another tenant may know the present one)";
+          " (waits for an operator's 'staffetta account passwd' without --same-user, because another tenant may know the present password)";
       default -> "";
     };
   }

@@ -214,6 +214,7 @@ public final class AccountCommands implements Runnable {
     requireOnePasswordSource(password.isGiven(), generates);
     AdminClient client = api.client();
     String chosen = generates ? RandomSecret.password() : password.read(address);
+    int before = client.call(AccountLoginRoutes.LIST_APP_PASSWORDS, address).size();
     client
         .request(
             AccountRoutes.SET_PASSWORD,
@@ -226,6 +227,14 @@ public final class AccountCommands implements Runnable {
     }
     if (removesAppPasswords) {
       client.call(AccountLoginRoutes.REMOVE_APP_PASSWORDS, address);
+    } else if (before > 0
+        && client.call(AccountLoginRoutes.LIST_APP_PASSWORDS, address).isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Removed "
+                  + QuantityFormat.count(before, "app password")
+                  + "; the user needs new ones. With --same-user they are kept.");
     }
   }
 

@@ -140,6 +140,13 @@ final class AccountImportCommand implements Callable<Integer> {
     new TablePrinter(out, List.of("ADDRESS", "NAME", "PASSWORD", "QUOTA"))
         .add(preview.accounts().stream().map(AccountImportCommand::cells).toList());
     out.println(QuantityFormat.count(preview.valid(), "valid line"));
+    preview
+        .existing()
+        .forEach(
+            address ->
+                spec.commandLine()
+                    .getErr()
+                    .println(address + " exists, and will not be overwritten"));
     preview.failures().forEach(this::printFailure);
     finish(preview.unknownColumns(), preview.valid(), preview.invalid());
   }

@@ -272,7 +272,7 @@ public final class RestoreCommand implements Callable<Integer> {
       lines.add(
           (restoresAccess
                   ? "Created %s with the passwords, two-factor authentication and settings of the backup."
-                  : "Created %s, suspended and without a password. To let a user in, run 'account resume' and 'account passwd'. To get the logins of the backup instead, remove the accounts and restore again with --with-access.")
+                  : "Created %s, suspended and without a password. To let a user in, run 'account resume' and 'account passwd'. To get the logins of the backup instead, remove the accounts and restore again with --with-access; mail that they get until then is removed with them.")
               .formatted(QuantityFormat.count(result.createdAccounts().size(), "account")));
     }
     lines.addAll(result.warnings());
