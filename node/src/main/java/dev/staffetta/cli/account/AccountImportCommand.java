@@ -142,11 +142,7 @@ final class AccountImportCommand implements Callable<Integer> {
     out.println(QuantityFormat.count(preview.valid(), "valid line"));
     preview
         .existing()
-        .forEach(
-            address ->
-                spec.commandLine()
-                    .getErr()
-                    .println(address + " exists, and will not be overwritten"));
+        .forEach(address -> out.println(address + " exists, and will not be overwritten"));
     preview.failures().forEach(this::printFailure);
     finish(preview.unknownColumns(), preview.valid(), preview.invalid());
   }
