@@ -44,7 +44,7 @@ public final class SessionRevoker {
    * This node's own revocations, by identity. They take effect before their request is answered,
    * and their copy from the topic must not end the sessions that have logged in since.
    */
-  private final Set<SessionRevocation> appliedHere =
+  private final Set<Object> appliedHere =
       Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
   private final RevocationReceipts receipts;
@@ -86,7 +86,7 @@ public final class SessionRevoker {
         new ClusterTopic<>(system, SessionRevocation.class, "revocations", this::receive);
     domainRevocationTopic =
         new ClusterTopic<>(
-            system, DomainSessionRevocation.class, "domain-revocations", this::endDomain);
+            system, DomainSessionRevocation.class, "domain-revocations", this::receiveForDomain);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class SessionRevoker {
    * only.
    */
   public void revokeDomain(String domain) {
-    domainRevocationTopic.publish(new DomainSessionRevocation(domain, Set.of(), Optional.empty()));
+    publish(new DomainSessionRevocation(domain, Set.of(), Optional.empty()));
   }
 
   /**
@@ -107,7 +107,7 @@ public final class SessionRevoker {
         new DomainSessionRevocation(
             domain, CredentialTags.ofOwnPassword(), Optional.of(LogoutReason.TWO_FACTOR_REQUIRED));
     return CompletableFuture.runAsync(
-        () -> domainRevocationTopic.publish(revocation),
+        () -> publish(revocation),
         CompletableFuture.delayedExecutor(
             cacheAge.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
   }
@@ -267,6 +267,18 @@ public final class SessionRevoker {
       end(revocation);
     }
     revocation.receiptId().ifPresent(receipts::confirm);
+  }
+
+  private void publish(DomainSessionRevocation revocation) {
+    appliedHere.add(revocation);
+    endDomain(revocation);
+    domainRevocationTopic.publish(revocation);
+  }
+
+  private void receiveForDomain(DomainSessionRevocation revocation) {
+    if (!appliedHere.remove(revocation)) {
+      endDomain(revocation);
+    }
   }
 
   private void endDomain(DomainSessionRevocation revocation) {

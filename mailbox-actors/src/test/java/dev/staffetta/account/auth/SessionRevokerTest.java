@@ -70,6 +70,21 @@ class SessionRevokerTest {
   }
 
   @Test
+  void aDomainsSessionsOnThisNodeHaveEndedWhenItsRevocationReturns() {
+    CompletableFuture<Thread> endedBy = new CompletableFuture<>();
+    revocations.watch(
+        ALICE,
+        CredentialTags.password(),
+        (credentials, policy) -> true,
+        System.nanoTime(),
+        reason -> endedBy.complete(Thread.currentThread()));
+
+    revocations.revokeDomain(ALICE.domain());
+
+    assertThat(endedBy).isCompletedWithValue(Thread.currentThread());
+  }
+
+  @Test
   void recheckEndsSessionsAfterAMissedSuspensionRenameOrRemoval() {
     AccountId suspended = new AccountId("suspended@example.com");
     AccountId renamed = new AccountId("renamed@example.com");
