@@ -198,7 +198,9 @@ public record ShardedPasskeys(
     return policies
         .of(account)
         .thenCombine(
-            guard.requiresFactor(account),
+            session.isPresent()
+                ? guard.requiresFactor(account)
+                : CompletableFuture.completedStage(false),
             (policy, byRole) -> session.isPresent() && (byRole || policy.requiresFactor()))
         .thenCompose(
             needsFactor ->
