@@ -239,6 +239,13 @@ class StoreRecoverCommandTest {
         imap.ok("CREATE Stray");
         imap.ok("APPEND Stray {16+}\r\nSubject: old\r\n\r\n");
       }
+      // A node redelivers only what it has applied.
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  cluster.node(2).store().appliedIndex(LOST)
+                      == cluster.node(3).store().appliedIndex(LOST));
       cluster.stop(2);
       cluster.stop(3);
       cluster.start(1, 2, 3);
@@ -247,7 +254,9 @@ class StoreRecoverCommandTest {
           .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(subjects(cluster.node(1), VICTIM)).contains("stray"));
-      await().atMost(TIMEOUT).until(() -> setAsideFiles("redelivered-items").size() == 6);
+      await("both nodes are done with both messages")
+          .atMost(TIMEOUT)
+          .until(() -> countRedeliveredItems() == 4);
       await().atMost(TIMEOUT).until(() -> setAsideFiles("redelivered").size() == 4);
       assertThat(subjects(cluster.node(1), VICTIM)).containsExactly("recovered", "stray");
 
@@ -269,6 +278,14 @@ class StoreRecoverCommandTest {
         assertThat(imap.ok("LIST \"\" Stray").untagged()).isEmpty();
       }
     }
+  }
+
+  private int countRedeliveredItems() throws IOException {
+    int count = 0;
+    for (File file : setAsideFiles("redelivered-items")) {
+      count += Files.readAllLines(file.toPath()).size();
+    }
+    return count;
   }
 
   private List<File> setAsideFiles(String name) {
