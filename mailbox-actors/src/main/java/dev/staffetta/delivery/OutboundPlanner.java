@@ -1,11 +1,12 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.async.Stages;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
-import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Origin;
+import dev.staffetta.relay.OutboundEnvelope;
 import dev.staffetta.splitdelivery.SplitDelivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ public record OutboundPlanner(
     ForwardingFallback fallback,
     SplitDelivery split,
     ListCopies listCopies,
-    SrsKeys srsKeys,
+    SrsAddresses srs,
     QueueSubmitter queues,
     Materializer materializer) {
 
@@ -76,22 +77,36 @@ public record OutboundPlanner(
       RelayHeaderInfo header) {
     ResolvedRecipients all = checked.recipients();
     return outboundCopy(mail, header)
-        .thenCompose(
-            posted ->
-                srsFor(posted.envelope())
-                    .thenCompose(
-                        srs -> copiesByRoute(mail, all, forOldServers, origins, posted, srs)))
+        .thenCompose(posted -> copiesByRoute(mail, all, forOldServers, origins, posted))
+        .thenCompose(copies -> Stages.map(copies, copy -> withSrs(copy, all, forOldServers)))
         .thenApply(copies -> copies.stream().map(copy -> queues.destination(mail, all, copy)))
         .thenApply(
             queued ->
                 new Plan(all, Stream.concat(queued, checked.destinations().stream()).toList()));
   }
 
-  /** Submitted mail and reports keep their sender. */
-  private CompletionStage<SrsRewriter> srsFor(Envelope envelope) {
-    return envelope.options().submitter().isEmpty() && envelope.reversePath().isPresent()
-        ? srsKeys.forForwarding()
-        : srsKeys.withoutStore();
+  /**
+   * Rewrites the sender of forwarded mail. The bounces of a list's copies name members, so they
+   * must not pass through another domain. An old server would take an SRS sender for an unknown
+   * user of its own.
+   */
+  private CompletionStage<RelayedMessage> withSrs(
+      RelayedMessage copy, ResolvedRecipients all, Set<MailAddress> forOldServers) {
+    OutboundEnvelope envelope = copy.outbound();
+    MailAddress recipient = envelope.recipients().getFirst();
+    if (copy.forwarder().isEmpty()
+        || envelope.options().submitter().isPresent()
+        || all.lists().to(recipient).isPresent()
+        || forOldServers.contains(recipient)) {
+      return CompletableFuture.completedStage(copy);
+    }
+    String domain = copy.forwarder().get().domain();
+    return envelope
+        .reversePath()
+        .filter(sender -> !sender.domain().equals(domain))
+        .map(sender -> srs.rewritten(sender, domain, envelope.accepted()))
+        .map(rewritten -> rewritten.thenApply(copy::withReversePath))
+        .orElseGet(() -> CompletableFuture.completedStage(copy));
   }
 
   private CompletionStage<OutboundCopy> outboundCopy(
@@ -109,8 +124,7 @@ public record OutboundPlanner(
       ResolvedRecipients all,
       Set<MailAddress> forOldServers,
       Map<MailAddress, Origin> origins,
-      OutboundCopy posted,
-      SrsRewriter srs) {
+      OutboundCopy posted) {
     List<RelayedMessage> relayed = new ArrayList<>();
     CompletionStage<Void> done = DONE;
     for (Optional<DistributionList> list :
@@ -129,8 +143,6 @@ public record OutboundPlanner(
                               forOldServers,
                               origins,
                               DeliveryBudget.ofEachReport(mail.graph().queuedRecipients()),
-                              // Bounces name members, so they must not pass through another domain.
-                              list.isPresent() ? SrsRewriter.NONE : srs,
                               mail.now())));
     }
     return done.thenApply(last -> relayed);

@@ -36,7 +36,7 @@ public final class QueueSubmitter {
 
   private final RelayHostSelector relayHosts;
   private final ForwardingQuota forwardingQuota;
-  private final SrsKeys srsKeys;
+  private final SrsAddresses srs;
   private final List<OutboundStep> steps;
   private final QueueSelector selector;
   private final BooleanSupplier takesLocalCopies;
@@ -47,7 +47,7 @@ public final class QueueSubmitter {
   public QueueSubmitter(
       DomainSettingsStore domainSettings,
       DomainQuotas quotas,
-      SrsKeys srsKeys,
+      SrsAddresses srs,
       List<OutboundStep> steps,
       QueueSelector selector,
       BooleanSupplier takesLocalCopies) {
@@ -55,7 +55,7 @@ public final class QueueSubmitter {
     this.selector = selector;
     this.relayHosts = new RelayHostSelector(domainSettings);
     this.forwardingQuota = new ForwardingQuota(quotas, domainSettings, () -> queues.orElseThrow());
-    this.srsKeys = srsKeys;
+    this.srs = srs;
     this.steps = List.copyOf(steps);
   }
 
@@ -75,9 +75,8 @@ public final class QueueSubmitter {
     return new Destination(
         copy.outbound().recipients().stream().map(all.remote()::get).distinct().toList(),
         () ->
-            srsKeys
-                .forDecoding(copy.forwarder().stream().toList())
-                .thenCompose(srs -> enqueue(mail, all, copy, srs))
+            srs.issuedAmong(copy.forwarder().stream().toList(), mail.now())
+                .thenCompose(issued -> enqueue(mail, all, copy, issued.isPresent()))
                 .thenRun(() -> traceQueued(mail, all, copy))
                 .whenComplete(
                     (accepted, failure) -> logQueueResult(copy, mail.message(), failure == null)));
@@ -129,10 +128,10 @@ public final class QueueSubmitter {
   }
 
   private CompletionStage<Void> enqueue(
-      DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy, SrsRewriter srs) {
-    // Anybody can put the local part of an earlier release's SRS address before any domain.
-    boolean isReturnedBounce =
-        copy.forwarder().flatMap(address -> srs.original(address, mail.now())).isPresent();
+      DeliveryProgress mail,
+      ResolvedRecipients all,
+      RelayedMessage copy,
+      boolean isReturnedBounce) {
     Supplier<CompletionStage<Integer>> accept =
         () ->
             (isReturnedBounce

@@ -28,7 +28,7 @@ import java.util.function.Function;
 public record RecipientLookup(
     RecipientResolver recipients,
     SplitDelivery split,
-    SrsKeys srsKeys,
+    SrsAddresses srs,
     DomainQuotas quotas,
     ForwardingQuota forwardingQuota,
     AdmissionControl admission,
@@ -57,7 +57,7 @@ public record RecipientLookup(
       Envelope envelope,
       Function<AddressResolution, CompletionStage<AddressResolution>> gate,
       Instant now) {
-    return srsSender(envelope.recipients(), now)
+    return srs.senderAmong(envelope.recipients(), now)
         .thenCompose(sender -> resolve(envelope, gate, sender));
   }
 
@@ -82,25 +82,19 @@ public record RecipientLookup(
 
   /** A bounce to an SRS address is forwarded on behalf of the domain that issued the address. */
   CompletionStage<Optional<Origin>> originOfReturnedBounce(Envelope envelope) {
-    return srsKeys
-        .forDecoding(envelope.recipients())
+    List<MailAddress> bouncedTo =
+        envelope.reversePath().isEmpty() ? envelope.recipients() : List.of();
+    return srs.issuedAmong(bouncedTo, clock.instant())
         .thenApply(
-            srs ->
-                envelope.recipients().stream()
-                    .filter(
-                        address ->
-                            envelope.reversePath().isEmpty()
-                                && srs.isBoundToDomain(address, clock.instant()))
-                    .findAny()
-                    .map(
-                        address ->
-                            new Origin(Sender.ofDomain(address.domain()), Origin.Kind.FORWARD)));
+            issued ->
+                issued.map(
+                    address -> new Origin(Sender.ofDomain(address.domain()), Origin.Kind.FORWARD)));
   }
 
   /** Whether an address expands to at most {@code maxAddresses} alias and forwarding targets. */
   CompletionStage<Boolean> expandsWithin(MailAddress address, int maxAddresses) {
     DeliveryBudget budget = new DeliveryBudget(maxAddresses);
-    return srsSender(List.of(address), clock.instant())
+    return srs.senderAmong(List.of(address), clock.instant())
         .thenCompose(
             sender ->
                 split.destinations(
@@ -147,20 +141,8 @@ public record RecipientLookup(
 
   private CompletionStage<RecipientStatus> lookUp(
       MailAddress recipient, Function<AddressResolution, CompletionStage<AddressResolution>> gate) {
-    return srsSender(List.of(recipient), clock.instant())
+    return srs.senderAmong(List.of(recipient), clock.instant())
         .thenCompose(sender -> lookUp(recipient, gate, sender));
-  }
-
-  /** The original sender, if one of the addresses is a valid SRS address. */
-  private CompletionStage<Optional<MailAddress>> srsSender(
-      List<MailAddress> addresses, Instant now) {
-    return srsKeys
-        .forDecoding(addresses)
-        .thenApply(
-            srs ->
-                addresses.stream()
-                    .flatMap(address -> srs.original(address, now).stream())
-                    .findAny());
   }
 
   private CompletionStage<RecipientStatus> lookUp(

@@ -59,7 +59,6 @@ record RelayedMessage(
       Set<MailAddress> forOldServers,
       Map<MailAddress, Origin> origins,
       int reportBudget,
-      SrsRewriter srs,
       Instant now) {
     Map<RouteKey, Map<MailAddress, MailAddress>> byRoute = new LinkedHashMap<>();
     all.remote()
@@ -80,7 +79,6 @@ record RelayedMessage(
                                 entry.getValue(),
                                 all,
                                 copy.header().isTlsOptional(),
-                                srs,
                                 now)
                             .with(
                                 provenance(
@@ -108,6 +106,10 @@ record RelayedMessage(
                     .map(alias -> new AccountId("*@" + alias.domain())));
   }
 
+  RelayedMessage withReversePath(MailAddress sender) {
+    return new RelayedMessage(outbound.withReversePath(sender), message, forwarder);
+  }
+
   private RelayedMessage withOrigin(Optional<Origin> origin) {
     return new RelayedMessage(
         origin.map(outbound::withOrigin).orElse(outbound), message, forwarder);
@@ -119,7 +121,7 @@ record RelayedMessage(
    * @param alias the forwarding alias or account; empty for a direct recipient
    * @param split the address that the sender named, if it goes to an old server; each has its own
    *     copy, which names no other recipient
-   * @param isForOldServer such a server would take an SRS sender for an unknown user of its own
+   * @param isForOldServer whether split delivery passes it on
    * @param otherDomain the accountable domain, if it is not that of {@code alias}
    */
   private record RouteKey(
@@ -222,7 +224,6 @@ record RelayedMessage(
       Map<MailAddress, MailAddress> recipients,
       ResolvedRecipients all,
       boolean isTlsOptional,
-      SrsRewriter srs,
       Instant now) {
     EnvelopeOptions options = envelope.options();
     SanitizedEnvelope sanitized = new SanitizedEnvelope(options, all);
@@ -233,21 +234,9 @@ record RelayedMessage(
             dsnOptions.put(
                 address,
                 envelope.isJunkFor(origin) ? NO_DSN : sanitized.nextHopOptions(address, origin)));
-    boolean needsSrs =
-        route.alias().isPresent()
-            && !route.isForOldServer()
-            && options.submitter().isEmpty()
-            && envelope.reversePath().isPresent()
-            && !envelope.reversePath().get().domain().equals(route.alias().get().domain());
-    Optional<MailAddress> reversePath =
-        needsSrs
-            ? envelope
-                .reversePath()
-                .map(sender -> srs.rewritten(sender, route.alias().get().domain(), now))
-            : envelope.reversePath();
     return new OutboundEnvelope(
         route.destination(),
-        reversePath,
+        envelope.reversePath(),
         List.copyOf(recipients.keySet()),
         options.with(dsnOptions),
         isTlsOptional,

@@ -2,7 +2,6 @@ package dev.staffetta.delivery;
 
 import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.MailAddress;
-import dev.staffetta.model.Refusal;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.keys.KeyFamily;
 import dev.staffetta.store.table.CachedRow;
@@ -14,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Supplies the {@link SrsRewriter} with the cluster's key: the configured one, or else one that is
@@ -24,8 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class SrsKeys {
   public static final Table<SingleRow, String> GENERATED =
       Table.of("SRS key", KeyFamily.SRS_KEY, KeyCodec.singleRow(), ValueCodec.TEXT);
-
-  private static final Logger log = LoggerFactory.getLogger(SrsKeys.class);
 
   private final String configured;
   private final Store store;
@@ -37,16 +32,21 @@ public final class SrsKeys {
    *
    * @param configured an empty string if there is none
    */
-  public SrsKeys(String configured, Store store, BooleanSupplier mayGenerate) {
+  SrsKeys(String configured, Store store, BooleanSupplier mayGenerate) {
     this.configured = configured;
     this.store = store;
     this.generated = new CachedRow<>(store, GENERATED, "");
     this.mayGenerate = mayGenerate;
   }
 
-  /** Never fails: an outage of partition 0 before the key is known must not stop all forwarding. */
+  /** Whether a key is configured, or may be generated. */
+  boolean isAvailable() {
+    return !configured.isEmpty() || mayGenerate.getAsBoolean();
+  }
+
+  /** Requires {@link #isAvailable}. Fails at once if the key is in a partition without a leader. */
   CompletionStage<SrsRewriter> forForwarding() {
-    if (!configured.isEmpty() || !mayGenerate.getAsBoolean()) {
+    if (!configured.isEmpty()) {
       return withoutStore();
     }
     return generated
@@ -56,13 +56,6 @@ public final class SrsKeys {
                 key.isEmpty()
                     ? store.outages().orRefuse(0, this::generate)
                     : CompletableFuture.completedStage(key))
-        .exceptionally(
-            failure -> {
-              log.warn(
-                  "A message is forwarded without SRS, because the key is unavailable: {}",
-                  Refusal.of(failure).getMessage());
-              return "";
-            })
         .thenApply(SrsRewriter::new);
   }
 
@@ -82,7 +75,7 @@ public final class SrsKeys {
         .thenApply(SrsRewriter::new);
   }
 
-  CompletionStage<SrsRewriter> withoutStore() {
+  private CompletionStage<SrsRewriter> withoutStore() {
     return CompletableFuture.completedStage(new SrsRewriter(configured));
   }
 

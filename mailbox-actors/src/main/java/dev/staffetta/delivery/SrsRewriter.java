@@ -24,9 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
  * often a message is forwarded, its sender thus grows only once, and a bounce returns to the first
  * server that rewrote it.
  */
-public final class SrsRewriter {
-  static final SrsRewriter NONE = new SrsRewriter("");
-
+final class SrsRewriter {
   private static final String PREFIX = "SRS0=";
   private static final String SRS1_PREFIX = "SRS1=";
 
@@ -36,11 +34,8 @@ public final class SrsRewriter {
   private static final String DIGITS = "abcdefghijklmnopqrstuvwxyz234567";
   private static final int HASH_LENGTH = 6;
 
-  /** The scope of the hashes of release 0.2.0, which are valid in any domain. */
-  private static final String ANY_DOMAIN = "";
-
   /** Longer than any server's retry period. */
-  private static final int VALID_DAYS = 21;
+  static final int VALID_DAYS = 21;
 
   /** The range of two base-32 digits. */
   private static final int DAY_MODULUS = 1024;
@@ -51,17 +46,14 @@ public final class SrsRewriter {
   private final String key;
 
   /**
-   * @param key the same on all nodes; empty: nothing is rewritten
+   * @param key the same on all nodes; empty: no address is valid
    */
-  public SrsRewriter(String key) {
+  SrsRewriter(String key) {
     this.key = key;
   }
 
-  /** Rewrites the sender into a local domain, unless the local part would be too long. */
-  MailAddress rewritten(MailAddress sender, String domain, Instant now) {
-    if (key.isEmpty()) {
-      return sender;
-    }
+  /** Rewrites the sender into a local domain; empty if it does not fit into a local part. */
+  Optional<MailAddress> rewritten(MailAddress sender, String domain, Instant now) {
     String day = day(now);
     String scope = scopeOf(domain);
     String localPart =
@@ -88,7 +80,7 @@ public final class SrsRewriter {
     boolean fits =
         localPart.getBytes(StandardCharsets.UTF_8).length <= MAX_LOCAL_PART
             && !sender.domain().startsWith("[");
-    return fits ? new MailAddress(localPart, domain) : sender;
+    return fits ? Optional.of(new MailAddress(localPart, domain)) : Optional.empty();
   }
 
   static boolean hasSrsForm(MailAddress address) {
@@ -126,20 +118,7 @@ public final class SrsRewriter {
 
   /** Decodes an SRS address; empty unless this cluster issued it and it has not expired. */
   Optional<MailAddress> original(MailAddress address, Instant now) {
-    return decode(address, scopeOf(address.domain()), now)
-        .or(() -> decode(address, ANY_DOMAIN, now));
-  }
-
-  /** Whether a valid address proves that its domain has forwarded a message. */
-  boolean isBoundToDomain(MailAddress address, Instant now) {
-    return decode(address, scopeOf(address.domain()), now).isPresent();
-  }
-
-  private static String scopeOf(String domain) {
-    return "@" + DomainName.normalize(domain);
-  }
-
-  private Optional<MailAddress> decode(MailAddress address, String scope, Instant now) {
+    String scope = scopeOf(address.domain());
     if (key.isEmpty()) {
       return Optional.empty();
     }
@@ -156,6 +135,10 @@ public final class SrsRewriter {
     }
     return Optional.of(new MailAddress(parts[3], parts[2].toLowerCase(Locale.ROOT)))
         .filter(sender -> isValid(parts[0] + parts[1], scope, sender, now));
+  }
+
+  private static String scopeOf(String domain) {
+    return "@" + DomainName.normalize(domain);
   }
 
   private boolean isValid(String hashAndDay, String scope, MailAddress sender, Instant now) {

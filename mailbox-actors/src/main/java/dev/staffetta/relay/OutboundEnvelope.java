@@ -104,6 +104,20 @@ public record OutboundEnvelope(
         pool);
   }
 
+  public OutboundEnvelope withReversePath(MailAddress sender) {
+    return new OutboundEnvelope(
+        destination,
+        Optional.of(sender),
+        recipients,
+        options,
+        isTlsOptional,
+        accepted,
+        relayDomain,
+        provenance,
+        origin,
+        pool);
+  }
+
   public OutboundEnvelope withOrigin(Origin newOrigin) {
     return new OutboundEnvelope(
         destination,

@@ -38,7 +38,7 @@ import dev.staffetta.delivery.ScriptOutbox;
 import dev.staffetta.delivery.SenderNotifier;
 import dev.staffetta.delivery.SieveDelivery;
 import dev.staffetta.delivery.SieveFolderResolver;
-import dev.staffetta.delivery.SrsKeys;
+import dev.staffetta.delivery.SrsAddresses;
 import dev.staffetta.domain.account.AccountAddresses;
 import dev.staffetta.domain.entity.DomainWitnesses;
 import dev.staffetta.domain.registry.DomainRemovals;
@@ -179,7 +179,8 @@ final class DeliveryServices {
             node.external().transport());
     BooleanSupplier hasOutcomes = node.upgradeGate().of(Feature.OUTBOUND_OUTCOMES);
     DomainQuotas quotas = accounts.limits.quotas;
-    SrsKeys srs = new SrsKeys(settings.forwardingKey(), node.store(), hasOutcomes);
+    SrsAddresses srs = new SrsAddresses(settings.forwardingKey(), node.store(), hasOutcomes);
+    srs.startExpiry(JobTimer.of(node.system()));
     QueueSelector selector =
         new QueueSelector(
             node.store(), storage.accountData, new DomainWitnesses(node.system())::isEnabled);

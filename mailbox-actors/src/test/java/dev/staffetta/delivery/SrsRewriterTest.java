@@ -16,7 +16,7 @@ class SrsRewriterTest {
 
   @Test
   void srs0AddressDecodesToTheOriginalSenderUntilItExpires() {
-    MailAddress ours = srs.rewritten(CAROL, "example.com", NOW);
+    MailAddress ours = srs.rewritten(CAROL, "example.com", NOW).orElseThrow();
     assertThat(ours.domain()).isEqualTo("example.com");
     assertThat(ours.localPart()).matches("SRS0=[a-z2-7]{6}=[a-z2-7]{2}=elsewhere.example=Carol");
     assertThat(srs.original(ours, NOW)).contains(CAROL);
@@ -28,23 +28,15 @@ class SrsRewriterTest {
 
   @Test
   void anAddressIsValidOnlyInTheDomainThatIssuedIt() {
-    String ours = srs.rewritten(CAROL, "example.com", NOW).localPart();
+    String ours = srs.rewritten(CAROL, "example.com", NOW).orElseThrow().localPart();
 
-    assertThat(srs.isBoundToDomain(new MailAddress(ours, "EXAMPLE.com"), NOW)).isTrue();
+    assertThat(srs.original(new MailAddress(ours, "EXAMPLE.com"), NOW)).contains(CAROL);
     assertThat(srs.original(new MailAddress(ours, "example.org"), NOW)).isEmpty();
   }
 
   @Test
-  void anEarlierReleasesAddressesStayValid() {
-    MailAddress released = address("SRS0=sfsd7n=be=elsewhere.example=Carol");
-
-    assertThat(srs.original(released, NOW)).contains(CAROL);
-    assertThat(srs.isBoundToDomain(released, NOW)).isFalse();
-  }
-
-  @Test
   void forgedSrsAddressesAreRejected() {
-    String ours = srs.rewritten(CAROL, "example.com", NOW).localPart();
+    String ours = srs.rewritten(CAROL, "example.com", NOW).orElseThrow().localPart();
     assertThat(new SrsRewriter("another key, as long").original(address(ours), NOW)).isEmpty();
     for (String forged :
         new String[] {
@@ -63,18 +55,19 @@ class SrsRewriterTest {
   @Test
   void srs1AddressDecodesToTheFirstForwarder() {
     MailAddress first = new MailAddress("SRS0=ab=cd=net.example=Carol", "one.example");
-    MailAddress second = srs.rewritten(first, "example.com", NOW);
+    MailAddress second = srs.rewritten(first, "example.com", NOW).orElseThrow();
     assertThat(second.localPart()).matches("SRS1=[a-z2-7]{8}=one.example==ab=cd=net.example=Carol");
     assertThat(srs.original(second, NOW)).contains(first);
     assertThat(srs.original(second, NOW.plus(Duration.ofDays(21)))).contains(first);
     assertThat(srs.original(second, NOW.plus(Duration.ofDays(23)))).isEmpty();
     SrsRewriter third = new SrsRewriter("fedcba9876543210");
-    MailAddress ours = third.rewritten(second, "example.org", NOW);
+    MailAddress ours = third.rewritten(second, "example.org", NOW).orElseThrow();
     assertThat(ours.localPart().length()).isEqualTo(second.localPart().length());
     assertThat(third.original(ours, NOW)).contains(first);
     assertThat(third.original(second, NOW)).isEmpty();
     MailAddress plus = new MailAddress("SRS0+ab=cd=net.example=carol", "one.example");
-    assertThat(srs.original(srs.rewritten(plus, "example.com", NOW), NOW)).contains(plus);
+    assertThat(srs.original(srs.rewritten(plus, "example.com", NOW).orElseThrow(), NOW))
+        .contains(plus);
     for (String forged :
         new String[] {
           second.localPart().replace("one", "two"),
@@ -87,13 +80,6 @@ class SrsRewriterTest {
         }) {
       assertThat(srs.original(address(forged), NOW)).as(forged).isEmpty();
     }
-  }
-
-  @Test
-  void senderIsNotRewrittenWithoutAKeyOrIfTooLong() {
-    assertThat(new SrsRewriter("").rewritten(CAROL, "example.com", NOW)).isEqualTo(CAROL);
-    MailAddress longOne = new MailAddress("c".repeat(60), "elsewhere.example");
-    assertThat(srs.rewritten(longOne, "example.com", NOW)).isEqualTo(longOne);
   }
 
   private static MailAddress address(String localPart) {

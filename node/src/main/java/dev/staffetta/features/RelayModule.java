@@ -7,6 +7,7 @@ import dev.staffetta.admin.feature.FeatureModule;
 import dev.staffetta.admin.mail.PoolRoutes;
 import dev.staffetta.admin.mail.QueueRoutes;
 import dev.staffetta.admin.mail.ThrottleRoutes;
+import dev.staffetta.delivery.SrsAddresses;
 import dev.staffetta.delivery.SrsKeys;
 import dev.staffetta.relay.QueueTables;
 import dev.staffetta.relay.pool.AddressPoolTables;
@@ -29,13 +30,13 @@ public final class RelayModule implements FeatureModule {
     return ImmutableList.<Table<?, ?>>builder()
         .addAll(QueueTables.ALL)
         .addAll(AddressPoolTables.ALL)
-        .add(SrsKeys.GENERATED)
+        .add(SrsKeys.GENERATED, SrsAddresses.LONG_SENDERS)
         .build();
   }
 
   @Override
   public List<Job> jobs() {
-    return List.of(Job.QUEUE_METRICS, Job.QUEUE_WAKEUP, Job.TLS_REPORTS);
+    return List.of(Job.QUEUE_METRICS, Job.QUEUE_WAKEUP, Job.SRS_EXPIRY, Job.TLS_REPORTS);
   }
 
   @Override

@@ -38,6 +38,7 @@ public enum Job {
   SENDING_ADDRESS_CHECK("sending-address-check", "Checks the sending addresses in blocklists"),
   SPAM_TRAINING("spam-training", "Learns from users' reports, and builds the spam models"),
   SPLIT_CLEANUP("split-cleanup", "Deletes what a split has moved to another partition"),
+  SRS_EXPIRY("srs-expiry", "Deletes the stored senders of forwarded mail"),
   STATISTICS_EXPIRY("statistics-expiry", "Deletes old deliverability statistics"),
   SUBMISSIONS("submissions", "Sends all mail from webmail, and scheduled messages"),
   TLS_REPORTS("tls-reports", "Sends TLS reports"),

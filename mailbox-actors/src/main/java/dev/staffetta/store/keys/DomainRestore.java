@@ -45,6 +45,7 @@ public record DomainRestore(Method method, String description) {
           RECALL_DUE,
           QUARANTINE_EXPIRY,
           QUARANTINE_NOTICE,
+          SRS_SENDER,
           WEBHOOK_DUE,
           MIGRATION_DUE ->
           policy(Method.INTERNAL, "");

@@ -20,6 +20,7 @@ public enum DueIndex {
   QUEUE_FINISH_TIME(KeyFamily.QUEUE_FINISH_TIME.key()),
   HOLD_EXPIRY(KeyFamily.SENDER_HOLD.key().tag('E')),
   DELIVERABILITY(KeyFamily.DELIVERABILITY.key()),
+  SRS_SENDER(KeyFamily.SRS_SENDER.key()),
   CERTIFICATE_RENEWAL(KeyFamily.CERTIFICATE_CHECK.key().tag('R')),
   CERTIFICATE_REQUEST(KeyFamily.CERTIFICATE_CHECK.key().tag('Q')),
   CERTIFICATE_DISCOVERY(KeyFamily.CERTIFICATE_CHECK.key().tag('D')),

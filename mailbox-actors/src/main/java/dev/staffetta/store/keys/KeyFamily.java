@@ -166,6 +166,8 @@ public enum KeyFamily {
   ABUSE_MODE(0x9B, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
   /** The generated key of the Sender Rewriting Scheme. */
   SRS_KEY(0x97, NONE, Split.KEEP_IN_FIRST, Restore.COPY, Erasure.NO_OWNER),
+  /** {@code milliseconds (8), domain 0, digest 0}: a long sender, until its SRS address expires. */
+  SRS_SENDER(0x96, DOMAIN.after(Long.BYTES), Split.FOLLOW_OWNER, Restore.COPY, Erasure.DELETE),
 
   /** {@code milliseconds (8), period (1), domain 0}: statistics that expire at that time. */
   DELIVERABILITY(

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,20 @@ class EnvelopeSenderTest {
     assertThat(NODE.senderOfMailTo("origin@remote.example")).isEmpty();
     assertThatThrownBy(() -> receive("", sender.replace("=origin", "=victim")))
         .hasMessageContaining("550");
+  }
+
+  @Test
+  void aSenderThatIsTooLongForAnSrsAddressGetsItsBounceToo() throws IOException {
+    NODE.tenant("long.example")
+        .ok("PUT /v1/aliases/news@long.example", "{'targets':['reader@remote.example']}");
+    String newsletter = "Bounces+8812345-AB12-news=long.example-0123456789abcdef@remote.example";
+
+    receive(newsletter, "news@long.example");
+
+    String sender = NODE.senderOfMailTo("reader@remote.example");
+    assertThat(sender).matches("SRS0=[^@]{1,59}@long.example");
+    receive("", sender.toLowerCase(Locale.ROOT));
+    assertThat(NODE.senderOfMailTo(newsletter)).isEmpty();
   }
 
   @Test
