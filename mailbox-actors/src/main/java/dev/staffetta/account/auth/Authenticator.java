@@ -598,12 +598,10 @@ public final class Authenticator {
     }
     bruteForceGuard.recordSuccess(asTyped(account), client);
     loginListener.accept(account, client);
-    // An access token comes from the provider itself, so it stays valid whatever happens to a
-    // refresh token.
-    Runnable unwatch =
-        credentialTags.equals(CredentialTags.accessToken())
-            ? () -> {}
-            : providerGuard.watch(account, endSession);
+    // A new refusal by the provider ends all sessions. An earlier one says nothing of a later
+    // access token, since the refresh token may just have expired.
+    boolean isByToken = credentialTags.equals(CredentialTags.accessToken());
+    Runnable unwatch = providerGuard.watch(account, isByToken ? reason -> {} : endSession);
     Runnable onClose =
         () -> {
           unwatch.run();

@@ -172,11 +172,10 @@ public final class TokenAuthenticator {
                 found.orElseThrow(
                     () -> new InvalidTokenException("there is no account " + account)))
         .thenCombine(
-            links.isOtherUser(verified.provider(), account, verified.bearer()),
-            (credentials, isOtherUser) -> {
-              if (isOtherUser) {
-                throw new InvalidTokenException(account + " is linked to another subject");
-              }
+            links.checkToken(verified.provider(), account, verified.bearer()),
+            (credentials, refused) -> {
+              refused.ifPresent(
+                  time -> requireIssuedSince(verified.bearer(), time, "refused by its provider"));
               Instant epoch = Instant.ofEpochMilli(credentials.logins().securityEpoch());
               requireIssuedSince(verified.bearer(), epoch, "secured or created");
               return credentials.authorityOf(account, Authority.ACCESS_TOKEN);

@@ -19,7 +19,8 @@ import org.apache.pekko.util.ByteString;
  * @param confirmed when the provider last said that the user is enabled
  * @param nextAttempt until then no node uses the refresh token: one is using it, or has failed to
  * @param isRefused whether the provider has refused the refresh token
- * @param inconclusiveSince the first {@link RefreshResult.Inconclusive} since {@code confirmed}
+ * @param deniedSince the first refusal since {@code confirmed}, or else the first {@link
+ *     RefreshResult.Inconclusive}
  */
 record AccountLink(
     String issuer,
@@ -31,7 +32,7 @@ record AccountLink(
     Instant confirmed,
     Instant nextAttempt,
     boolean isRefused,
-    Optional<Instant> inconclusiveSince) {
+    Optional<Instant> deniedSince) {
   static final AccountDataCodec<Optional<AccountLink>> CODEC =
       AccountDataCodec.of(
           AccountDataTypes.OIDC_LINK, AccountLink::decode, link -> link.map(AccountLink::encode));
@@ -82,7 +83,7 @@ record AccountLink(
             .put("nextAttempt", nextAttempt.toEpochMilli())
             .put("refused", isRefused);
     clientId.ifPresent(id -> json.put("clientId", id));
-    inconclusiveSince.ifPresent(time -> json.put("inconclusiveSince", time.toEpochMilli()));
+    deniedSince.ifPresent(time -> json.put("inconclusiveSince", time.toEpochMilli()));
     return ByteString.fromString(json.toString());
   }
 
@@ -104,7 +105,7 @@ record AccountLink(
   }
 
   private boolean staysInconclusive(Instant now) {
-    return inconclusiveSince.filter(time -> isOlderThan(time, INCONCLUSIVE_GRACE, now)).isPresent();
+    return deniedSince.filter(time -> isOlderThan(time, INCONCLUSIVE_GRACE, now)).isPresent();
   }
 
   /** Whether a node should use the refresh token now. */
@@ -128,7 +129,7 @@ record AccountLink(
         confirmed,
         time,
         isRefused,
-        inconclusiveSince);
+        deniedSince);
   }
 
   /** A refresh token works only for its own client, so that client has named the subject. */
@@ -160,7 +161,7 @@ record AccountLink(
         confirmed,
         nextAttempt,
         true,
-        Optional.empty());
+        deniedSince.filter(earlier -> isRefused).or(() -> Optional.of(now)));
   }
 
   AccountLink inconclusiveAt(Instant now) {
@@ -174,7 +175,7 @@ record AccountLink(
         confirmed,
         nextAttempt,
         isRefused,
-        inconclusiveSince.or(() -> Optional.of(now)));
+        deniedSince.or(() -> Optional.of(now)));
   }
 
   /**

@@ -97,16 +97,21 @@ public final class AccountLinks {
 
   /** Asks the provider if its last confirmation is older than the recheck interval. */
   public CompletionStage<Verdict> check(OidcSettings provider, AccountId account) {
+    return readCurrent(provider, account)
+        .thenApply(
+            link ->
+                link.map(known -> verdict(provider, known))
+                    .orElse(new Verdict(Status.UNLINKED, provider.recheckInterval())));
+  }
+
+  private CompletionStage<Optional<AccountLink>> readCurrent(
+      OidcSettings provider, AccountId account) {
     return read(account)
         .thenCompose(
             link ->
                 link.filter(known -> known.isDue(provider, clock.instant())).isPresent()
                     ? refreshOnce(provider, account)
-                    : CompletableFuture.completedStage(link))
-        .thenApply(
-            link ->
-                link.map(known -> verdict(provider, known))
-                    .orElse(new Verdict(Status.UNLINKED, provider.recheckInterval())));
+                    : CompletableFuture.completedStage(link));
   }
 
   /** Whether a provider has refused the account's user, even one that the domain no longer has. */
@@ -128,20 +133,27 @@ public final class AccountLinks {
     return read(account).thenApply(Optional::isPresent);
   }
 
-  /** Whether the account is linked to another user of this provider than the token's. */
-  public CompletionStage<Boolean> isOtherUser(
+  /**
+   * Checks an access token against the account's link, after asking the provider if that is due.
+   *
+   * @return since when the provider refuses the user; only a later token shows that it no longer
+   *     does
+   * @throws InvalidTokenException if the account is linked to another user of this provider
+   */
+  public CompletionStage<Optional<Instant>> checkToken(
       OidcSettings provider, AccountId account, OidcClient.Bearer token) {
-    return read(account)
+    return readCurrent(provider, account)
+        .thenApply(found -> found.filter(link -> link.issuer().equals(provider.issuer())))
         .thenApply(
-            found ->
-                found
-                    .filter(link -> link.issuer().equals(provider.issuer()))
-                    .map(AccountLink::subject))
-        .thenApply(
-            linked ->
-                linked.isPresent()
-                    && !token.subjects().isEmpty()
-                    && !token.subjects().contains(linked.get()));
+            found -> {
+              if (!token.subjects().isEmpty()
+                  && found.filter(link -> !token.subjects().contains(link.subject())).isPresent()) {
+                throw new InvalidTokenException(account + " is linked to another subject");
+              }
+              return found
+                  .filter(link -> link.wasDenied(clock.instant()))
+                  .flatMap(AccountLink::deniedSince);
+            });
   }
 
   /** Compares a login with the account's link. */
@@ -397,7 +409,7 @@ public final class AccountLinks {
           link.refusedAt(now, refused.isFinal())
               .withNextAttempt(now.plus(provider.recheckInterval()));
     }
-    if (leased.inconclusiveSince().isEmpty()) {
+    if (leased.deniedSince().isEmpty()) {
       log.warn(
           "{}: logins fail in an hour unless the provider confirms the user again; it responded {}",
           account,

@@ -390,6 +390,11 @@ class SingleSignOnTest {
         .atMost(Duration.ofMinutes(1))
         .until(() -> imapByPassword(user, password).contains("a OK"));
     provider.ask("up");
+    String earlier = provider.jwt(user);
+    assertThat(imapByToken(user, earlier)).contains("a OK");
+    // Tokens are dated in whole seconds.
+    long issued = Instant.now().getEpochSecond();
+    await().until(() -> Instant.now().getEpochSecond() > issued);
     try (Socket idle = connect(ListenerService.IMAP, "a LOGIN " + user + " " + password)) {
       BufferedReader replies =
           new BufferedReader(new InputStreamReader(idle.getInputStream(), StandardCharsets.UTF_8));
@@ -400,10 +405,12 @@ class SingleSignOnTest {
     }
     assertThat(imapByPassword(user, password)).contains("a NO");
     assertThat(imapByPassword(user, TestNode.PASSWORD)).contains("a NO");
+    assertThat(imapByToken(user, earlier)).contains("a NO");
     soon().until(() -> session(jar, "-i", web(2) + "/login/programs").contains(" 401"));
     assertThat(LOG).noneMatch(line -> line.endsWith(FAIL2BAN));
 
     provider.ask("enable", "'user':'" + user + "'");
+    assertThat(imapByToken(user, provider.jwt(user))).contains("a OK");
     Path again = work.resolve("again.jar");
     session(again, callback(again, user));
     assertThat(imapByPassword(user, password)).contains("a OK");
