@@ -39,14 +39,19 @@ final class ChunkReader {
   }
 
   /**
-   * Returns the bytes of a chunk, from another replica if necessary.
+   * Returns the bytes of a chunk, from another replica if necessary. The scrubber then repairs the
+   * volume, so that no read waits for an fsync.
    *
    * @throws StoreException if no reachable replica has them
    */
   byte[] value(ChunkPointer pointer) {
     return record(pointer)
         .flatMap(ChunkRecord::value)
-        .or(() -> repair(List.of(pointer)).stream().findFirst().flatMap(ChunkRecord::value))
+        .or(
+            () ->
+                peers.fetch(List.of(pointer.chunk())).stream()
+                    .findFirst()
+                    .flatMap(ChunkRecord::value))
         .orElseThrow(
             () ->
                 new StoreException(
@@ -77,20 +82,9 @@ final class ChunkReader {
     }
   }
 
-  /** Fetches chunks of one volume from other replicas, stores them, and returns those it got. */
-  List<ChunkRecord> repair(List<ChunkPointer> damaged) {
+  /** Fetches chunks of one volume from other replicas, and stores those that are still current. */
+  synchronized void repair(List<ChunkPointer> damaged) {
     List<ChunkRecord> copies = peers.fetch(damaged.stream().map(ChunkPointer::chunk).toList());
-    if (!copies.isEmpty()) {
-      store(damaged, copies);
-    }
-    return copies;
-  }
-
-  /**
-   * Stores the copies that are still needed: readers and the scrubber may have fetched the same
-   * chunk.
-   */
-  private synchronized void store(List<ChunkPointer> damaged, List<ChunkRecord> copies) {
     Set<ChunkVersion> unrepaired =
         damaged.stream()
             .filter(this::isCurrent)

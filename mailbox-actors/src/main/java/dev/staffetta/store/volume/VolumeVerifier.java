@@ -86,7 +86,7 @@ public final class VolumeVerifier {
         .sum();
   }
 
-  /** The number of chunks repaired since the replica was opened, by verification or by a read. */
+  /** The number of chunks repaired since the replica was opened. */
   public long repairedChunks() {
     return volumeSet.reader().repairedChunks();
   }
