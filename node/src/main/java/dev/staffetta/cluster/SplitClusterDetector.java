@@ -1,5 +1,6 @@
 package dev.staffetta.cluster;
 
+import com.google.common.collect.Sets;
 import dev.staffetta.config.NodeAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,7 +29,8 @@ import org.apache.pekko.cluster.typed.Cluster;
  * partition 0 has no leader, the right one is the larger, or else the one with the lowest address.
  *
  * <p>A node also leaves if it is the only member, and the nodes that cannot join it have a quorum
- * without it. Only members can mark a node down, so a faulty one would otherwise keep them out.
+ * without it. Only members can mark a node down, so a faulty one would otherwise keep them out. If
+ * its actors' port is blocked, only its store hears of them.
  *
  * <p>The actor owns the time since which the node has had a reason to leave; a crash would reset
  * it.
@@ -43,6 +46,7 @@ final class SplitClusterDetector {
   private final JoinRequestSender joinRequests;
   private final Supplier<Collection<NodeAddress>> knownNodes;
   private final Supplier<Optional<String>> localLeaderView;
+  private final Supplier<Set<String>> heardStores;
   private final Predicate<Set<String>> isNeededBy;
   private final Duration rejoinAfter;
   private final Consumer<String> onIsolated;
@@ -58,6 +62,7 @@ final class SplitClusterDetector {
       Duration rejoinAfter,
       Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
+      Supplier<Set<String>> heardStores,
       Predicate<Set<String>> isNeededBy,
       Consumer<String> onIsolated) {
     this.cluster = Cluster.get(context.getSystem());
@@ -65,6 +70,7 @@ final class SplitClusterDetector {
     this.self = self;
     this.knownNodes = knownNodes;
     this.localLeaderView = localLeaderView;
+    this.heardStores = heardStores;
     this.isNeededBy = isNeededBy;
     this.rejoinAfter = rejoinAfter;
     this.onIsolated = onIsolated;
@@ -84,6 +90,7 @@ final class SplitClusterDetector {
    * @param rejoinAfter how long a reason to leave must last before the node should rejoin
    * @param knownNodes other current or former nodes
    * @param localLeaderView the leader of partition 0, as far as this node's own replica knows
+   * @param heardStores the other nodes that its store hears from
    * @param isNeededBy whether some nodes lack a quorum without this one
    * @param onIsolated is called once, with the reason, when the node should rejoin
    */
@@ -93,6 +100,7 @@ final class SplitClusterDetector {
       Duration rejoinAfter,
       Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
+      Supplier<Set<String>> heardStores,
       Predicate<Set<String>> isNeededBy,
       Consumer<String> onIsolated) {
     Behavior<Command> behavior =
@@ -107,6 +115,7 @@ final class SplitClusterDetector {
                               rejoinAfter,
                               knownNodes,
                               localLeaderView,
+                              heardStores,
                               isNeededBy,
                               onIsolated)
                           .watching(context, timers);
@@ -167,10 +176,11 @@ final class SplitClusterDetector {
 
   private boolean checkIsolated(ActorContext<Command> context) {
     Optional<String> leader = localLeaderView.get().or(() -> reportedLeader);
-    boolean keepsOthersOut =
-        waitingNodes.size() > 1
-            && ClusterMembers.present(cluster.state()).size() == 1
-            && !isNeededBy.test(waitingNodes);
+    Set<String> outside =
+        ClusterMembers.present(cluster.state()).size() == 1
+            ? new TreeSet<>(Sets.union(waitingNodes, heardStores.get()))
+            : Set.of();
+    boolean keepsOthersOut = outside.size() > 1 && !isNeededBy.test(outside);
     if (!keepsOthersOut && leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
       lastInPlaceNanos = System.nanoTime();
     }
@@ -184,7 +194,7 @@ final class SplitClusterDetector {
     if (keepsOthersOut) {
       onIsolated.accept(
           "it is the only member, and %s cannot join it; their logs say why"
-              .formatted(String.join(", ", waitingNodes)));
+              .formatted(String.join(", ", outside)));
       return true;
     }
     onIsolated.accept(

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -119,6 +120,7 @@ class SplitClusterDetectorTest {
         LONELY_AFTER,
         () -> knownNodes,
         ownView::get,
+        Set::of,
         nodes -> isNeeded.get(),
         heard::add);
   }

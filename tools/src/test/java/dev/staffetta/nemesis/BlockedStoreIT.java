@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node whose store connections are blocked does not keep two healthy nodes out of the cluster.
- * The blocked node is node1, which wins a tie because it has the lowest address.
+ * A node of which one port is blocked does not keep two healthy nodes out of the cluster. The
+ * blocked node is node1, which wins a tie because it has the lowest address.
  */
 @Tag("cluster")
 @Tag("release")
@@ -85,6 +85,21 @@ class BlockedStoreIT {
     assertThat(cluster.countInLog(1, "Marking node3 down"))
         .as("the healthy nodes do not take turns joining node1")
         .isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void theHealthyNodesReplaceTheOnlyMemberIfItsActorsAreCutOff() throws Exception {
+    for (int node : List.of(3, 2)) {
+      cluster.process(node).signal("TERM");
+      assertThat(cluster.process(node).awaitEnd(LIMIT)).isTrue();
+    }
+    cluster.cutActors(1);
+
+    cluster.process(2).launch();
+    await().atMost(LIMIT).until(() -> cluster.countInLog(2, "check cluster.actors.port") > 0);
+    cluster.process(3).launch();
+
+    awaitStableService();
   }
 
   private void awaitStableService() {
