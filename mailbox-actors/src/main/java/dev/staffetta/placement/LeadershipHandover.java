@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class LeadershipHandover {
   private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
 
   private final Store store;
+  private final IntPredicate isIncluded;
   private final long deadlineNanos;
 
   /**
@@ -40,8 +42,9 @@ public final class LeadershipHandover {
    */
   private final Set<Integer> transferred = ConcurrentHashMap.newKeySet();
 
-  private LeadershipHandover(Store store, Duration timeout) {
+  private LeadershipHandover(Store store, IntPredicate isIncluded, Duration timeout) {
     this.store = store;
+    this.isIncluded = isIncluded;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
@@ -49,13 +52,18 @@ public final class LeadershipHandover {
    * Completes when this node leads nothing that another could lead, or the time is up; never fails.
    */
   public static CompletionStage<Void> transferAll(Store store, Duration timeout) {
-    return new LeadershipHandover(store, timeout).round();
+    return new LeadershipHandover(store, partition -> true, timeout).round();
+  }
+
+  /** As {@link #transferAll}, for partition 0 alone. */
+  public static CompletionStage<Void> transferFirst(Store store, Duration timeout) {
+    return new LeadershipHandover(store, partition -> partition == 0, timeout).round();
   }
 
   private CompletionStage<Void> round() {
     List<PartitionStatus> led =
         store.status().stream()
-            .filter(PartitionStatus::leads)
+            .filter(partition -> partition.leads() && isIncluded.test(partition.partition()))
             .filter(partition -> !votingFollowers(partition).isEmpty())
             .filter(partition -> !transferred.contains(partition.partition()))
             .toList();

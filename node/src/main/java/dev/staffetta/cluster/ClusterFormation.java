@@ -72,8 +72,8 @@ record ClusterFormation(
    * @param replicaSets for each partition in which it votes, the names of all nodes that do
    */
   record OwnStore(String address, List<Set<String>> replicaSets) {
-    /** Whether some partition has a quorum with this store, but none among these nodes alone. */
-    boolean isNeededBy(Set<String> nodes) {
+    /** Whether some partition has a quorum with this node, but none among these nodes alone. */
+    static boolean isNeeded(List<Set<String>> replicaSets, Set<String> nodes) {
       return replicaSets.stream()
           .anyMatch(voters -> Sets.intersection(voters, nodes).size() == voters.size() / 2);
     }
@@ -177,7 +177,7 @@ record ClusterFormation(
     Set<String> otherMembers = Maps.filterValues(members, member -> !member.equals(self)).keySet();
     Set<String> otherVoters =
         Sets.union(otherMembers, Sets.union(waitingVoters(answers), heardStores));
-    return failing.isEmpty() || store.isNeededBy(otherVoters)
+    return failing.isEmpty() || OwnStore.isNeeded(store.replicaSets(), otherVoters)
         ? join
         : new StayOutside(
             "until %s can connect to its store at %s"

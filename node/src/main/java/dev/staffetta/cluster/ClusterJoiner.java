@@ -240,8 +240,7 @@ public final class ClusterJoiner {
         settings.rejoinAfter(),
         () -> others(discovered),
         leader,
-        store::heardNodes,
-        nodes -> ownStore(store).filter(own -> own.isNeededBy(nodes)).isPresent(),
+        store,
         onIsolated);
     MemberRecorder.start(system, knownMembers, removedNodes);
     FastNodeDowner.start(system, candidate, store::hasHeardFrom);

@@ -28,6 +28,9 @@ public interface LocalStore {
   /** Gives up its leadership, while the node has to stay outside. May block. */
   default void handOver() {}
 
+  /** Transfers partition 0 to another node, if this one leads it. Does not block. */
+  default void offerFirstPartition() {}
+
   /** The other nodes whose stores it has just heard from. */
   default Set<String> heardNodes() {
     return Set.of();

@@ -1,6 +1,5 @@
 package dev.staffetta.cluster;
 
-import com.google.common.collect.Sets;
 import dev.staffetta.config.NodeAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -30,7 +27,8 @@ import org.apache.pekko.cluster.typed.Cluster;
  *
  * <p>A node also leaves if it is the only member, and the nodes that cannot join it have a quorum
  * without it. Only members can mark a node down, so a faulty one would otherwise keep them out. If
- * its actors' port is blocked, only its store hears of them.
+ * only its store hears of them, it cannot tell whose actors are cut off. It then offers them
+ * partition 0: healthy nodes form a cluster with it, and nodes that are cut off hand it back.
  *
  * <p>The actor owns the time since which the node has had a reason to leave; a crash would reset
  * it.
@@ -46,14 +44,14 @@ final class SplitClusterDetector {
   private final JoinRequestSender joinRequests;
   private final Supplier<Collection<NodeAddress>> knownNodes;
   private final Supplier<Optional<String>> localLeaderView;
-  private final Supplier<Set<String>> heardStores;
-  private final Predicate<Set<String>> isNeededBy;
+  private final LocalStore store;
   private final Duration rejoinAfter;
   private final Consumer<String> onIsolated;
   private Optional<String> reportedLeader = Optional.empty();
   private Optional<NodeAddress> largerCluster = Optional.empty();
   private Set<String> waitingNodes = Set.of();
   private long lastInPlaceNanos = System.nanoTime();
+  private long lastOfferNanos = System.nanoTime();
   private int checkCount;
 
   private SplitClusterDetector(
@@ -62,16 +60,14 @@ final class SplitClusterDetector {
       Duration rejoinAfter,
       Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
-      Supplier<Set<String>> heardStores,
-      Predicate<Set<String>> isNeededBy,
+      LocalStore store,
       Consumer<String> onIsolated) {
     this.cluster = Cluster.get(context.getSystem());
     this.joinRequests = new JoinRequestSender(context.getSystem());
     this.self = self;
     this.knownNodes = knownNodes;
     this.localLeaderView = localLeaderView;
-    this.heardStores = heardStores;
-    this.isNeededBy = isNeededBy;
+    this.store = store;
     this.rejoinAfter = rejoinAfter;
     this.onIsolated = onIsolated;
   }
@@ -90,8 +86,6 @@ final class SplitClusterDetector {
    * @param rejoinAfter how long a reason to leave must last before the node should rejoin
    * @param knownNodes other current or former nodes
    * @param localLeaderView the leader of partition 0, as far as this node's own replica knows
-   * @param heardStores the other nodes that its store hears from
-   * @param isNeededBy whether some nodes lack a quorum without this one
    * @param onIsolated is called once, with the reason, when the node should rejoin
    */
   static void start(
@@ -100,8 +94,7 @@ final class SplitClusterDetector {
       Duration rejoinAfter,
       Supplier<Collection<NodeAddress>> knownNodes,
       Supplier<Optional<String>> localLeaderView,
-      Supplier<Set<String>> heardStores,
-      Predicate<Set<String>> isNeededBy,
+      LocalStore store,
       Consumer<String> onIsolated) {
     Behavior<Command> behavior =
         Behaviors.setup(
@@ -115,8 +108,7 @@ final class SplitClusterDetector {
                               rejoinAfter,
                               knownNodes,
                               localLeaderView,
-                              heardStores,
-                              isNeededBy,
+                              store,
                               onIsolated)
                           .watching(context, timers);
                     }));
@@ -176,11 +168,14 @@ final class SplitClusterDetector {
 
   private boolean checkIsolated(ActorContext<Command> context) {
     Optional<String> leader = localLeaderView.get().or(() -> reportedLeader);
-    Set<String> outside =
-        ClusterMembers.present(cluster.state()).size() == 1
-            ? new TreeSet<>(Sets.union(waitingNodes, heardStores.get()))
-            : Set.of();
-    boolean keepsOthersOut = outside.size() > 1 && !isNeededBy.test(outside);
+    boolean isAlone = ClusterMembers.present(cluster.state()).size() == 1;
+    boolean keepsOthersOut = isAlone && haveQuorum(waitingNodes);
+    if (!isAlone || !haveQuorum(store.heardNodes())) {
+      lastOfferNanos = System.nanoTime();
+    } else if (!keepsOthersOut && System.nanoTime() - lastOfferNanos > rejoinAfter.toNanos()) {
+      lastOfferNanos = System.nanoTime();
+      store.offerFirstPartition();
+    }
     if (!keepsOthersOut && leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
       lastInPlaceNanos = System.nanoTime();
     }
@@ -194,7 +189,7 @@ final class SplitClusterDetector {
     if (keepsOthersOut) {
       onIsolated.accept(
           "it is the only member, and %s cannot join it; their logs say why"
-              .formatted(String.join(", ", outside)));
+              .formatted(String.join(", ", waitingNodes)));
       return true;
     }
     onIsolated.accept(
@@ -208,6 +203,11 @@ final class SplitClusterDetector {
                                 + " is in a larger cluster"),
                 timeApart.toSeconds()));
     return true;
+  }
+
+  /** Whether these nodes can serve all partitions without this one. */
+  private boolean haveQuorum(Set<String> nodes) {
+    return nodes.size() > 1 && !ClusterFormation.OwnStore.isNeeded(store.replicaSets(), nodes);
   }
 
   private boolean isPresent(String node) {

@@ -306,6 +306,11 @@ final class NodeMembership {
     }
 
     @Override
+    public void offerFirstPartition() {
+      LeadershipHandover.transferFirst(store, HANDOVER_TIMEOUT);
+    }
+
+    @Override
     public Set<String> heardNodes() {
       return store.monitor().lastHeard().keySet().stream()
           .filter(node -> hasHeardFrom(node, RECENT_CONTACT))

@@ -120,8 +120,12 @@ class SplitClusterDetectorTest {
         LONELY_AFTER,
         () -> knownNodes,
         ownView::get,
-        Set::of,
-        nodes -> isNeeded.get(),
+        new LocalStore() {
+          @Override
+          public List<Set<String>> replicaSets() {
+            return List.of(Set.of("node1", "node2", isNeeded.get() ? "node4" : "node3"));
+          }
+        },
         heard::add);
   }
 

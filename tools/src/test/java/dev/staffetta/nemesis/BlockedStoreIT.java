@@ -58,13 +58,13 @@ class BlockedStoreIT {
     cluster.cutRequests(3, 1);
     await().atMost(LIMIT).until(() -> cluster.countInLog(1, "can connect to its store") > 0);
     // This also leaves the logs of node1 behind, so that it cannot be elected.
-    awaitStableService();
+    awaitStableService(2, 3);
 
     cluster.process(3).kill();
     await().atMost(LIMIT).until(() -> cluster.countInLog(2, "until its store can reach") > 0);
     cluster.process(3).launch();
 
-    awaitStableService();
+    awaitStableService(2, 3);
   }
 
   @Test
@@ -80,7 +80,7 @@ class BlockedStoreIT {
     await().atMost(LIMIT).until(() -> cluster.countInLog(2, "joins again") > 0);
     cluster.process(3).launch();
 
-    awaitStableService();
+    awaitStableService(2, 3);
     // Node3 may join once, before its store has heard from node2.
     assertThat(cluster.countInLog(1, "Marking node3 down"))
         .as("the healthy nodes do not take turns joining node1")
@@ -99,10 +99,26 @@ class BlockedStoreIT {
     await().atMost(LIMIT).until(() -> cluster.countInLog(2, "check cluster.actors.port") > 0);
     cluster.process(3).launch();
 
-    awaitStableService();
+    awaitStableService(2, 3);
   }
 
-  private void awaitStableService() {
+  @Test
+  void theOnlyMemberKeepsServingIfTheActorsOfBothOthersAreCutOff() throws Exception {
+    for (int node : List.of(3, 2)) {
+      cluster.process(node).signal("TERM");
+      assertThat(cluster.process(node).awaitEnd(LIMIT)).isTrue();
+      cluster.cutActors(node);
+    }
+
+    cluster.process(2).launch();
+    cluster.process(3).launch();
+
+    await().atMost(LIMIT).until(() -> cluster.countInLog(3, "check cluster.actors.port") > 0);
+    awaitStableService(1);
+    assertThat(cluster.countInLog(1, "joins again")).isZero();
+  }
+
+  private void awaitStableService(int... nodes) {
     await()
         .pollInterval(Duration.ofSeconds(1))
         .during(STABLE_TIME)
@@ -110,8 +126,9 @@ class BlockedStoreIT {
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(
             () -> {
-              appendToEachPartition(2);
-              appendToEachPartition(3);
+              for (int node : nodes) {
+                appendToEachPartition(node);
+              }
             });
   }
 
