@@ -5,6 +5,7 @@ import static dev.staffetta.store.TestStores.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Bytes;
 import dev.staffetta.store.api.PartitionStatus.Verification;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
@@ -13,9 +14,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 class ScrubbingTest {
   private static final int CHUNKS = 100;
+  private static final int RECORD_HEADER_BYTES = 38;
 
   @TempDir static Path directory;
   private static StoreCluster cluster;
@@ -73,6 +77,22 @@ class ScrubbingTest {
     assertThat(store.reader(0).get(TestChunks.key(0)).orElseThrow()).isEqualTo(TestChunks.value(0));
     soon().until(() -> status(store).repairedChunks() == before + chunks && !Files.exists(lost));
     TestChunks.assertHas(store, 0, CHUNKS);
+  }
+
+  @Test
+  void aChunkThatChangedBeforeItsRecordGotItsCrcIsRepairedAfterARead() throws IOException {
+    Store store = cluster.node(3);
+    long before = status(store).repairedChunks();
+    Path file = volume(3, 1);
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    int record = Bytes.indexOf(bytes.array(), TestChunks.value(0)) - RECORD_HEADER_BYTES;
+    bytes.array()[record + 100] ^= 1;
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.array(), record + 4, bytes.getInt(record + 4) - 4);
+    Files.write(file, bytes.putInt(record, (int) crc.getValue()).array(), StandardOpenOption.WRITE);
+
+    assertThat(store.reader(0).get(TestChunks.key(0)).orElseThrow()).isEqualTo(TestChunks.value(0));
+    soon().until(() -> status(store).repairedChunks() == before + 1);
   }
 
   @Test

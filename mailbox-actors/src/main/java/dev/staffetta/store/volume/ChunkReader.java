@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -30,6 +31,9 @@ final class ChunkReader {
   /** Volumes in which a read has failed; the scrubber checks them first. */
   private final NavigableSet<Integer> suspectVolumes = new ConcurrentSkipListSet<>();
 
+  /** Records whose CRC is right although their bytes are not, which only a read finds out. */
+  private final Set<ChunkPointer> undecodable = ConcurrentHashMap.newKeySet();
+
   ChunkReader(ReplicaReader levelDb, VolumeFiles files, ChunkWriter writer, ChunkSource peers) {
     this.levelDb = levelDb;
     this.files = files;
@@ -45,8 +49,13 @@ final class ChunkReader {
    * @throws StoreException if no reachable replica has them
    */
   byte[] value(ChunkPointer pointer) {
-    return record(pointer)
-        .flatMap(ChunkRecord::value)
+    Optional<ChunkRecord> record = record(pointer);
+    Optional<byte[]> local = record.flatMap(ChunkRecord::value);
+    if (record.isPresent() && local.isEmpty()) {
+      undecodable.add(pointer);
+      suspectVolumes.add(pointer.volume());
+    }
+    return local
         .or(
             () ->
                 peers.fetch(List.of(pointer.chunk())).stream()
@@ -75,7 +84,9 @@ final class ChunkReader {
   /** Reads the local record without marking its volume; empty if it is damaged. */
   Optional<ChunkRecord> verify(ChunkPointer pointer) {
     try {
-      return files.read(pointer).filter(record -> !record.isPlaceholder());
+      return files
+          .read(pointer)
+          .filter(record -> !record.isPlaceholder() && !undecodable.contains(pointer));
     } catch (IOException e) {
       log.debug("Cannot read {}", pointer, e);
       return Optional.empty();
@@ -83,7 +94,7 @@ final class ChunkReader {
   }
 
   /** Fetches chunks of one volume from other replicas, and stores those that are still current. */
-  synchronized void repair(List<ChunkPointer> damaged) {
+  void repair(List<ChunkPointer> damaged) {
     List<ChunkRecord> copies = peers.fetch(damaged.stream().map(ChunkPointer::chunk).toList());
     Set<ChunkVersion> unrepaired =
         damaged.stream()
@@ -98,6 +109,7 @@ final class ChunkReader {
     Path file = files.path(damaged.get(0).volume());
     try {
       writer.rewrite(needed);
+      undecodable.removeIf(pointer -> !isCurrent(pointer));
       repairedChunkCount.addAndGet(needed.size());
       log.warn(
           "{}: repaired {} damaged chunks from another replica, beginning with {}",
