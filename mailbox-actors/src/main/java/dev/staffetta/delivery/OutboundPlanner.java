@@ -1,6 +1,5 @@
 package dev.staffetta.delivery;
 
-import dev.staffetta.async.Stages;
 import dev.staffetta.delivery.DeliveryFanOut.Destination;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.domain.recipient.ResolvedRecipients;
@@ -24,7 +23,6 @@ public record OutboundPlanner(
     ForwardingFallback fallback,
     SplitDelivery split,
     ListCopies listCopies,
-    SrsAddresses srs,
     QueueSubmitter queues,
     Materializer materializer) {
 
@@ -78,35 +76,33 @@ public record OutboundPlanner(
     ResolvedRecipients all = checked.recipients();
     return outboundCopy(mail, header)
         .thenCompose(posted -> copiesByRoute(mail, all, forOldServers, origins, posted))
-        .thenCompose(copies -> Stages.map(copies, copy -> withSrs(copy, all, forOldServers)))
-        .thenApply(copies -> copies.stream().map(copy -> queues.destination(mail, all, copy)))
+        .thenApply(
+            copies ->
+                copies.stream()
+                    .map(
+                        copy ->
+                            queues.destination(
+                                mail, all, copy, needsSrs(copy, all, forOldServers))))
         .thenApply(
             queued ->
                 new Plan(all, Stream.concat(queued, checked.destinations().stream()).toList()));
   }
 
   /**
-   * Rewrites the sender of forwarded mail. The bounces of a list's copies name members, so they
-   * must not pass through another domain. An old server would take an SRS sender for an unknown
-   * user of its own.
+   * Whether the copy is forwarded mail that would fail SPF. The bounces of a list's copies name
+   * members, so they must not pass through another domain. An old server would take an SRS sender
+   * for an unknown user of its own.
    */
-  private CompletionStage<RelayedMessage> withSrs(
+  private static boolean needsSrs(
       RelayedMessage copy, ResolvedRecipients all, Set<MailAddress> forOldServers) {
     OutboundEnvelope envelope = copy.outbound();
     MailAddress recipient = envelope.recipients().getFirst();
-    if (copy.forwarder().isEmpty()
-        || envelope.options().submitter().isPresent()
-        || all.lists().to(recipient).isPresent()
-        || forOldServers.contains(recipient)) {
-      return CompletableFuture.completedStage(copy);
-    }
-    String domain = copy.forwarder().get().domain();
-    return envelope
-        .reversePath()
-        .filter(sender -> !sender.domain().equals(domain))
-        .map(sender -> srs.rewritten(sender, domain, envelope.accepted()))
-        .map(rewritten -> rewritten.thenApply(copy::withReversePath))
-        .orElseGet(() -> CompletableFuture.completedStage(copy));
+    return copy.forwarder().isPresent()
+        && envelope.reversePath().isPresent()
+        && !envelope.reversePath().get().domain().equals(copy.forwarder().get().domain())
+        && envelope.options().submitter().isEmpty()
+        && all.lists().to(recipient).isEmpty()
+        && !forOldServers.contains(recipient);
   }
 
   private CompletionStage<OutboundCopy> outboundCopy(

@@ -71,15 +71,29 @@ public final class QueueSubmitter {
     return queues.isPresent();
   }
 
-  Destination destination(DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy) {
+  Destination destination(
+      DeliveryProgress mail, ResolvedRecipients all, RelayedMessage copy, boolean needsSrs) {
     return new Destination(
         copy.outbound().recipients().stream().map(all.remote()::get).distinct().toList(),
         () ->
             srs.issuedAmong(copy.forwarder().stream().toList(), mail.now())
-                .thenCompose(issued -> enqueue(mail, all, copy, issued.isPresent()))
+                .thenCompose(
+                    issued ->
+                        (needsSrs ? withSrs(mail, copy) : CompletableFuture.completedStage(copy))
+                            .thenCompose(sent -> enqueue(mail, all, sent, issued.isPresent())))
                 .thenRun(() -> traceQueued(mail, all, copy))
                 .whenComplete(
                     (accepted, failure) -> logQueueResult(copy, mail.message(), failure == null)));
+  }
+
+  /** The copies that one domain forwards share their sender, and so its write. */
+  private CompletionStage<RelayedMessage> withSrs(DeliveryProgress mail, RelayedMessage copy) {
+    MailAddress sender = copy.outbound().reversePath().orElseThrow();
+    String domain = copy.forwarder().orElseThrow().domain();
+    return mail.budget()
+        .once(List.of("srs", sender, domain), () -> srs.rewritten(sender, domain, mail.now()))
+        .get()
+        .thenApply(copy::withReversePath);
   }
 
   /** Queues the archive copy of a message. Idempotent. */

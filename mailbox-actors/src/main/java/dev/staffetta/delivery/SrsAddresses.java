@@ -102,7 +102,9 @@ public final class SrsAddresses {
     return keys.forForwarding()
         .thenCompose(
             srs -> {
-              Optional<MailAddress> direct = srs.rewritten(sender, domain, now);
+              Optional<MailAddress> direct =
+                  srs.rewritten(sender, domain, now)
+                      .filter(any -> !sender.domain().equals(STAND_IN_DOMAIN));
               return direct.isPresent() || !mayStore.getAsBoolean()
                   ? completedStage(direct.orElse(sender))
                   : storeLongSender(srs, sender, domain, now);

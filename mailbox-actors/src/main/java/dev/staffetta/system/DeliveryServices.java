@@ -220,7 +220,6 @@ final class DeliveryServices {
             new ForwardingFallback(accounts.recipients, quotas),
             split,
             copies,
-            srs,
             queues,
             node.materializer());
     ArchiveMetrics archived = new ArchiveMetrics(node.meters());

@@ -56,7 +56,9 @@ class SrsAddressesTest {
 
   @Test
   void aSenderOfAnyLengthGetsAnAddressThatFitsAndDecodes() {
-    List<MailAddress> senders = new ArrayList<>(List.of(new MailAddress("a", "[192.0.2.1]")));
+    List<MailAddress> senders =
+        new ArrayList<>(
+            List.of(new MailAddress("a", "[192.0.2.1]"), new MailAddress("1-a", "stored.invalid")));
     for (int length = 1; length < 120; length += 3) {
       senders.add(new MailAddress("A@é=".repeat(30).substring(0, length), "far.example"));
       senders.add(new MailAddress("SRS0=ab=cd=net.example=" + "x".repeat(length), "far.example"));
