@@ -598,10 +598,9 @@ public final class Authenticator {
     }
     bruteForceGuard.recordSuccess(asTyped(account), client);
     loginListener.accept(account, client);
-    // A new refusal by the provider ends all sessions. An earlier one says nothing of a later
-    // access token, since the refresh token may just have expired.
-    boolean isByToken = credentialTags.equals(CredentialTags.accessToken());
-    Runnable unwatch = providerGuard.watch(account, isByToken ? reason -> {} : endSession);
+    Runnable unwatch =
+        providerGuard.watch(
+            account, credentialTags.equals(CredentialTags.accessToken()), endSession);
     Runnable onClose =
         () -> {
           unwatch.run();

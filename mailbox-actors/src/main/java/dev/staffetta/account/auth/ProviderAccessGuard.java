@@ -104,11 +104,13 @@ public final class ProviderAccessGuard {
   /**
    * Rechecks the user at the provider periodically while a session is open.
    *
+   * @param isByToken then a denial that is older than the session does not count, since the refresh
+   *     token may just have expired
    * @param endSession ends the session
    * @return to be run when the session has ended
    */
-  Runnable watch(AccountId account, Consumer<LogoutReason> endSession) {
-    Watch watch = new Watch(account, endSession);
+  Runnable watch(AccountId account, boolean isByToken, Consumer<LogoutReason> endSession) {
+    Watch watch = new Watch(account, isByToken, endSession);
     watch.run();
     return watch::cancel;
   }
@@ -142,7 +144,10 @@ public final class ProviderAccessGuard {
 
     private boolean isCancelled;
 
-    Watch(AccountId account, Consumer<LogoutReason> endSession) {
+    private volatile boolean ignoresDenial;
+
+    Watch(AccountId account, boolean ignoresFirstDenial, Consumer<LogoutReason> endSession) {
+      this.ignoresDenial = ignoresFirstDenial;
       this.account = account;
       this.endSession = endSession;
     }
@@ -155,14 +160,21 @@ public final class ProviderAccessGuard {
           .whenComplete(
               (verdict, failure) -> {
                 if (failure == null) {
-                  verdict.ifPresent(
-                      known ->
-                          denial(known)
-                              .ifPresentOrElse(endSession, () -> schedule(known.validFor())));
+                  verdict.ifPresent(this::follow);
                 } else {
                   schedule(RETRY_DELAY);
                 }
               });
+    }
+
+    private void follow(AccountLinks.Verdict verdict) {
+      Optional<LogoutReason> denial = denial(verdict);
+      if (denial.isEmpty()) {
+        ignoresDenial = false;
+        schedule(verdict.validFor());
+      } else if (!ignoresDenial) {
+        endSession.accept(denial.get());
+      }
     }
 
     synchronized void cancel() {

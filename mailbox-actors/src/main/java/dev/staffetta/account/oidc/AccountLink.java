@@ -104,6 +104,11 @@ record AccountLink(
     return isRefused || staysInconclusive(now);
   }
 
+  /** When the present denial began. Release 0.4.0 stores only the attempt after a refusal. */
+  Optional<Instant> denialTime(Instant now) {
+    return wasDenied(now) ? deniedSince.or(() -> Optional.of(nextAttempt)) : Optional.empty();
+  }
+
   private boolean staysInconclusive(Instant now) {
     return deniedSince.filter(time -> isOlderThan(time, INCONCLUSIVE_GRACE, now)).isPresent();
   }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ public final class AccountLinks {
 
   /** An unused refresh token is used this often, so that it does not expire from idleness. */
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofHours(12);
+
+  /** A provider that hangs must not hold up token logins. A later refusal ends their sessions. */
+  private static final Duration TOKEN_CHECK_WAIT = Duration.ofSeconds(1);
 
   private static final Duration LEASE_DURATION = Duration.ofSeconds(90);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
@@ -97,21 +101,19 @@ public final class AccountLinks {
 
   /** Asks the provider if its last confirmation is older than the recheck interval. */
   public CompletionStage<Verdict> check(OidcSettings provider, AccountId account) {
-    return readCurrent(provider, account)
+    return read(account)
+        .thenCompose(stored -> refreshIfDue(provider, account, stored))
         .thenApply(
             link ->
                 link.map(known -> verdict(provider, known))
                     .orElse(new Verdict(Status.UNLINKED, provider.recheckInterval())));
   }
 
-  private CompletionStage<Optional<AccountLink>> readCurrent(
-      OidcSettings provider, AccountId account) {
-    return read(account)
-        .thenCompose(
-            link ->
-                link.filter(known -> known.isDue(provider, clock.instant())).isPresent()
-                    ? refreshOnce(provider, account)
-                    : CompletableFuture.completedStage(link));
+  private CompletionStage<Optional<AccountLink>> refreshIfDue(
+      OidcSettings provider, AccountId account, Optional<AccountLink> stored) {
+    return stored.filter(link -> link.isDue(provider, clock.instant())).isPresent()
+        ? refreshOnce(provider, account)
+        : CompletableFuture.completedStage(stored);
   }
 
   /** Whether a provider has refused the account's user, even one that the domain no longer has. */
@@ -142,7 +144,13 @@ public final class AccountLinks {
    */
   public CompletionStage<Optional<Instant>> checkToken(
       OidcSettings provider, AccountId account, OidcClient.Bearer token) {
-    return readCurrent(provider, account)
+    return read(account)
+        .thenCompose(
+            stored ->
+                refreshIfDue(provider, account, stored)
+                    .toCompletableFuture()
+                    .copy()
+                    .completeOnTimeout(stored, TOKEN_CHECK_WAIT.toMillis(), TimeUnit.MILLISECONDS))
         .thenApply(found -> found.filter(link -> link.issuer().equals(provider.issuer())))
         .thenApply(
             found -> {
@@ -150,9 +158,7 @@ public final class AccountLinks {
                   && found.filter(link -> !token.subjects().contains(link.subject())).isPresent()) {
                 throw new InvalidTokenException(account + " is linked to another subject");
               }
-              return found
-                  .filter(link -> link.wasDenied(clock.instant()))
-                  .flatMap(AccountLink::deniedSince);
+              return found.flatMap(link -> link.denialTime(clock.instant()));
             });
   }
 
