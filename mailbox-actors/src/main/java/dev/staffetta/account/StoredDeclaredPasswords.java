@@ -186,8 +186,11 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
     }
     return Stages.flatMap(
             List.of(
-                accountData.read(account, REPLACED),
                 currentHashes(account),
+                // Leaves room for the passwords that have been ended before.
+                accountData
+                    .read(account, REPLACED)
+                    .thenApply(all -> all.stream().limit(MAX_HASHES / 2).toList()),
                 accountData.read(account, ENDED)),
             hashes -> hashes)
         .thenCompose(all -> store(account, ENDED, all));

@@ -77,9 +77,18 @@ class SecureAccountTest {
       throws Exception {
     String domain = key + ".example";
     String eve = "eve@" + domain;
-    FIXTURE.tenant(domain);
+    FIXTURE.tenant(domain, "eve");
+    for (int earlier = 0; earlier < 17; earlier++) {
+      FIXTURE
+          .root()
+          .ok("PUT /v1/accounts/" + eve + "/password", "{'password':'old " + earlier + "'}");
+    }
     for (String password :
-        List.of("the first declared one", "the second declared one", "the third, set before")) {
+        List.of(
+            "left unchanged",
+            "the first declared one",
+            "the second declared one",
+            "the third, set before")) {
       byte[] digest = MessageDigest.getInstance("SHA-1").digest(password.getBytes(UTF_8));
       String secret =
           scheme.isEmpty() ? password : scheme + Base64.getEncoder().encodeToString(digest);
@@ -93,7 +102,9 @@ class SecureAccountTest {
       FIXTURE.root().ok("POST /v1/apply", file);
       assertThat(logsIn(eve, password)).isTrue();
       for (String changed : List.of("the intruder's", "the intruder's second")) {
-        TestNode.await(FIXTURE.node().directory().setPassword(new AccountId(eve), changed));
+        if (!password.contains("unchanged")) {
+          TestNode.await(FIXTURE.node().directory().setPassword(new AccountId(eve), changed));
+        }
       }
 
       FIXTURE.root().ok("POST /v1/accounts/" + eve + "/secure", "{}");
