@@ -58,7 +58,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The continuous backup of one node, to a directory. Each test builds on the first. */
+/** The continuous backup of one node, to a directory. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ContinuousBackupTest {
@@ -74,12 +74,18 @@ class ContinuousBackupTest {
   private Path directory;
   private TestSites sites;
   private TestNode node;
+  private String statusWithoutBackup;
 
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     directory = temporary;
     sites = new TestSites(directory, SETTINGS);
     node = sites.startPrimary();
+    append(node, ALICE, 4, 500_000);
+    awaitCause("has no backup of this cluster yet");
+    statusWithoutBackup = run("status").succeeded();
+    sites.backUp();
+    assertAllShipped();
   }
 
   @AfterAll
@@ -90,13 +96,7 @@ class ContinuousBackupTest {
   @Test
   @Order(1)
   void shippingWaitsForABackupAndDoesNotCopyItsMailAgain() throws Exception {
-    append(node, ALICE, 4, 500_000);
-    awaitCause("has no backup of this cluster yet");
-    assertThat(run("status").succeeded()).contains("not every partition has been shipped yet");
-
-    sites.backUp();
-
-    assertAllShipped();
+    assertThat(statusWithoutBackup).contains("not every partition has been shipped yet");
     assertThat(metric(node, "rescans_total")).isOne();
     assertThat(metric(node, "written_bytes_total")).isBetween(1_000.0, 100_000.0);
     assertThat(run("status").succeeded()).contains("continuous backup: shipped up to 20");
