@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -55,6 +57,7 @@ final class FaultRoundRunner implements AutoCloseable {
   private final StoreAudit audit;
   private final ScenarioContext context;
   private final List<FaultKind> kinds;
+  private final Set<FaultKind> usedKinds = EnumSet.noneOf(FaultKind.class);
   private final Random random;
   private final Consumer<String> out;
   private final Queue<SplitFault> plannedSplits = new ArrayDeque<>();
@@ -231,7 +234,8 @@ final class FaultRoundRunner implements AutoCloseable {
   }
 
   /**
-   * Once there are enough partitions, replaces a split by another kind of fault, or else by a kill.
+   * Repeats a kind only after all the others, so that a short run has them all. Once there are
+   * enough partitions, replaces a split by another kind of fault, or else by a kill.
    */
   private FaultKind choose(List<FaultKind> choice) {
     List<FaultKind> possible = new ArrayList<>(choice);
@@ -239,7 +243,16 @@ final class FaultRoundRunner implements AutoCloseable {
     if (splits.filter(injector -> injector.partitions() < MAX_PARTITIONS).isEmpty()) {
       possible.remove(FaultKind.SPLIT);
     }
-    return possible.isEmpty() ? FaultKind.KILL : possible.get(random.nextInt(possible.size()));
+    if (possible.isEmpty()) {
+      return FaultKind.KILL;
+    }
+    if (usedKinds.containsAll(possible)) {
+      possible.forEach(usedKinds::remove);
+    }
+    possible.removeAll(usedKinds);
+    FaultKind kind = possible.get(random.nextInt(possible.size()));
+    usedKinds.add(kind);
+    return kind;
   }
 
   private void inject(int round, FaultKind kind, Nemesis nemesis)
