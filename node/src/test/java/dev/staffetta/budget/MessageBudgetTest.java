@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checked inbound mail, and downloads, on four nodes of which one has no replica. */
 @Tag("release")
+@Tag("cluster")
 final class MessageBudgetTest {
   private static final int BODIES = 300;
   private static final int REQUEST_BYTES = 256 << 10;

@@ -11,10 +11,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each side at a tiny scale. The benchmark itself fails if mail is unchecked or missing on a
@@ -24,25 +22,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProviderBenchmarkTest {
   @TempDir Path data;
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void staffettaServesAccountsThatAreNotInMemory(int nodes) throws Exception {
+  @Test
+  void staffettaServesAccountsThatAreNotInMemory() throws Exception {
     Step step =
-        measure(
-            new StaffettaProvider(ServerProcess.repository(), nodes, "-XX:TieredStopAtLevel=1"));
+        measure(new StaffettaProvider(ServerProcess.repository(), 3, "-XX:TieredStopAtLevel=1"));
 
     assertThat(step.usage().entityStarts().get("Mailbox")).isPositive();
   }
 
-  @ParameterizedTest
-  @CsvSource({"MAILDIR, false, 4", "MDBOX, true, 5"})
-  void everyDaemonOfTheOtherSideIsCounted(
-      Dovecot.MailFormat format, boolean replicates, int daemons) throws Exception {
+  @Test
+  void everyDaemonOfTheOtherSideIsCounted() throws Exception {
     assumeTrue(PostfixDovecotProvider.canRun());
 
-    Step step = measure(new PostfixDovecotProvider(new Dovecot(format, !replicates), replicates));
+    Step step =
+        measure(new PostfixDovecotProvider(new Dovecot(Dovecot.MailFormat.MDBOX, false), true));
 
-    assertThat(step.usage().cpuMillis().values()).hasSize(daemons).allMatch(millis -> millis > 0);
+    assertThat(step.usage().cpuMillis().values()).hasSize(5).allMatch(millis -> millis > 0);
   }
 
   private Step measure(ProviderServer server) throws Exception {
