@@ -5,6 +5,7 @@ import dev.staffetta.account.Credentials;
 import dev.staffetta.account.LoginCommand;
 import dev.staffetta.account.LoginState;
 import dev.staffetta.account.StoredDeclaredPasswords;
+import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.LogoutReason;
 import dev.staffetta.model.Refusal;
@@ -13,6 +14,7 @@ import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.TwoFactorAuth;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +41,18 @@ public record CredentialReset(
 
   /** Safe to repeat. */
   public CompletionStage<Result> reset(AccountId account, String password) {
+    return reset(account, Optional.of(password));
+  }
+
+  /**
+   * Resets a suspended account to a password that nobody knows. Calls may overlap, since each
+   * accepts the password of another.
+   */
+  public CompletionStage<Result> lock(AccountId account) {
+    return reset(account, Optional.empty());
+  }
+
+  private CompletionStage<Result> reset(AccountId account, Optional<String> password) {
     return declared
         .rememberEnded(account)
         .thenCompose(remembered -> logins(account))
@@ -50,14 +64,19 @@ public record CredentialReset(
    * create a credential. So the outcome is checked once all sessions have ended.
    */
   private CompletionStage<Result> reset(
-      AccountId account, String password, LoginState before, long passwordChanges, int attempt) {
-    return replaceCredentials(account, password)
+      AccountId account,
+      Optional<String> password,
+      LoginState before,
+      long passwordChanges,
+      int attempt) {
+    return replaceCredentials(account, password.orElseGet(RandomSecret::token))
         .thenCompose(
             isFinal ->
                 logins(account)
                     .thenCompose(
                         after -> {
-                          if (after.passwordChanges() <= passwordChanges + 1
+                          if ((after.passwordChanges() <= passwordChanges + 1
+                                  || (password.isEmpty() && after.isJustHandedOver()))
                               && after.appPasswords().isEmpty()
                               && !after.requiresSecondFactor()) {
                             return CompletableFuture.completedStage(

@@ -2,7 +2,6 @@ package dev.staffetta.admin.offboarding;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import dev.staffetta.account.password.RandomSecret;
 import dev.staffetta.admin.access.AccessControl;
 import dev.staffetta.admin.access.IssuedTokens;
 import dev.staffetta.admin.offboarding.HandoverItem.Kind;
@@ -57,8 +56,7 @@ record AccessSteps(OffboardingServices services, AccountId leaver, Offboarding.O
                     mail.identities()
                         .suspensions()
                         .suspend(leaver, Suspension.forwarding(order.party()))
-                        .thenCompose(
-                            done -> mail.credentialReset().reset(leaver, RandomSecret.token()))
+                        .thenCompose(done -> mail.credentialReset().lock(leaver))
                         .thenCompose(done -> services.inspector().revokeAccess(leaver)))));
   }
 

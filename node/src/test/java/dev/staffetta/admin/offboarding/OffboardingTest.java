@@ -43,8 +43,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
@@ -88,6 +93,21 @@ class OffboardingTest {
     offboard("{'successor':'" + at("sara") + "'}");
 
     assertThat(NODE.root().ok("POST /v1/apply", file).path("changes")).isEmpty();
+  }
+
+  @Test
+  void offboardingsOfOneAccountMayOverlap() throws Exception {
+    createTeam("twice.example");
+    Callable<JsonNode> request = () -> admin.ok("PUT " + path(), "{}");
+
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<JsonNode> reply : clients.invokeAll(Collections.nCopies(8, request))) {
+        assertThat(reply).succeedsWithin(TIMEOUT);
+      }
+    }
+
+    admin.ok("DELETE /v1/accounts/" + at("ben") + "/suspension");
+    assertThatThrownBy(() -> logIn("ben")).hasMessageContaining("AUTHENTICATIONFAILED");
   }
 
   @Test
