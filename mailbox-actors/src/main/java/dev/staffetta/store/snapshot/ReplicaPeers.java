@@ -75,7 +75,10 @@ public final class ReplicaPeers implements ChunkSource {
             connection::ask,
             ByteString.EMPTY,
             wanted,
-            (chunk, record, index) -> record.ifPresent(copy -> found.put(chunk, copy)));
+            (chunk, record, index) ->
+                record
+                    .filter(copy -> copy.value().isPresent())
+                    .ifPresent(copy -> found.put(chunk, copy)));
       } catch (IOException e) {
         lastFailed = Optional.of(peer);
         log.debug("{}: no chunks from {}", groupId, peer, e);

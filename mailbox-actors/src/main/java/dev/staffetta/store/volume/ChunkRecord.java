@@ -173,7 +173,7 @@ public final class ChunkRecord {
   }
 
   /** The plain bytes; empty for a placeholder, or if they do not match their checksum. */
-  Optional<byte[]> value() {
+  public Optional<byte[]> value() {
     ChunkChecksum expected = version().checksum();
     Optional<byte[]> plain =
         switch (bytes[ENCODING_OFFSET]) {
