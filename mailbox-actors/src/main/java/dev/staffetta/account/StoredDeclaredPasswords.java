@@ -48,6 +48,9 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   /** Each costs a login to check. */
   private static final int MAX_HASHES = 16;
 
+  /** Leaves room for the present password, and for those that have been ended before. */
+  private static final int MAX_ENDED_HASHES = 2 * MAX_HASHES;
+
   /** Matches the weak hash schemes that have a salt. */
   private static final Pattern SALTED = Pattern.compile("(?i)\\{(SSHA|SMD5).*|(\\{[^}]*})?\\$.*");
 
@@ -187,10 +190,7 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
     return Stages.flatMap(
             List.of(
                 currentHashes(account),
-                // Leaves room for the passwords that have been ended before.
-                accountData
-                    .read(account, REPLACED)
-                    .thenApply(all -> all.stream().limit(MAX_HASHES / 2).toList()),
+                accountData.read(account, REPLACED),
                 accountData.read(account, ENDED)),
             hashes -> hashes)
         .thenCompose(all -> store(account, ENDED, all));
@@ -248,7 +248,11 @@ public final class StoredDeclaredPasswords implements DeclaredPasswords {
   /** A full disk must not prevent a new password. */
   private CompletionStage<Void> store(
       AccountId account, AccountDataCodec<List<String>> codec, List<String> hashes) {
-    List<String> newest = hashes.stream().distinct().limit(MAX_HASHES).toList();
+    List<String> newest =
+        hashes.stream()
+            .distinct()
+            .limit(codec.equals(ENDED) ? MAX_ENDED_HASHES : MAX_HASHES)
+            .toList();
     return accountData
         .change(
             account,
