@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,6 +40,9 @@ final class SplitClusterDetector {
   /** Non-members are queried once in this many checks. */
   private static final int CHECKS_PER_QUERY = 5;
 
+  /** Each offer stalls partition 0 for a moment, so they become rarer. */
+  private static final int MAX_OFFER_DOUBLINGS = 4;
+
   private final Cluster cluster;
   private final JoinCandidate self;
   private final JoinRequestSender joinRequests;
@@ -52,6 +56,7 @@ final class SplitClusterDetector {
   private Set<String> waitingNodes = Set.of();
   private long lastInPlaceNanos = System.nanoTime();
   private long lastOfferNanos = System.nanoTime();
+  private int offers;
   private int checkCount;
 
   private SplitClusterDetector(
@@ -172,8 +177,18 @@ final class SplitClusterDetector {
     boolean keepsOthersOut = isAlone && haveQuorum(waitingNodes);
     if (!isAlone || !haveQuorum(store.heardNodes())) {
       lastOfferNanos = System.nanoTime();
-    } else if (!keepsOthersOut && System.nanoTime() - lastOfferNanos > rejoinAfter.toNanos()) {
+      offers = 0;
+    } else if (!keepsOthersOut
+        && System.nanoTime() - lastOfferNanos
+            > rejoinAfter.toNanos() << Math.min(offers, MAX_OFFER_DOUBLINGS)) {
       lastOfferNanos = System.nanoTime();
+      offers++;
+      context
+          .getLog()
+          .warn(
+              "This node is the only member, although its store reaches {}. It offers them partition"
+                  + " 0; check cluster.actors.port",
+              String.join(", ", new TreeSet<>(store.heardNodes())));
       store.offerFirstPartition();
     }
     if (!keepsOthersOut && leader.map(this::isPresent).orElse(largerCluster.isEmpty())) {
