@@ -105,8 +105,10 @@ record AccountLink(
   }
 
   /** When the present denial began. Release 0.4.0 stores only the attempt after a refusal. */
-  Optional<Instant> denialTime(Instant now) {
-    return wasDenied(now) ? deniedSince.or(() -> Optional.of(nextAttempt)) : Optional.empty();
+  Optional<Instant> denialTime(OidcSettings provider, Instant now) {
+    return wasDenied(now)
+        ? deniedSince.or(() -> Optional.of(nextAttempt.minus(provider.recheckInterval())))
+        : Optional.empty();
   }
 
   private boolean staysInconclusive(Instant now) {

@@ -158,7 +158,7 @@ public final class AccountLinks {
                   && found.filter(link -> !token.subjects().contains(link.subject())).isPresent()) {
                 throw new InvalidTokenException(account + " is linked to another subject");
               }
-              return found.flatMap(link -> link.denialTime(clock.instant()));
+              return found.flatMap(link -> link.denialTime(provider, clock.instant()));
             });
   }
 
