@@ -47,10 +47,14 @@ final class SickNodeFaults {
     STORE_ONE_WAY,
     /** The link between two nodes loses a fifth of its packets. */
     LOSS,
+    /** All links of a node lose a fifth of their packets. */
+    NODE_LOSS,
     /** A node reaches no other. */
     ISOLATE,
     /** A node's process is stopped for six seconds. */
     PAUSE,
+    /** One node gets CPU time only in short bursts, as from an overcommitted host. */
+    STARVED,
     /** Busy loops run beside the nodes. */
     CPU,
     /** A node's wall clock jumps by 30 days, ahead or back, and later returns. */
@@ -100,9 +104,11 @@ final class SickNodeFaults {
       case ONE_WAY -> cut(one, List.of(other), false, length);
       case STORE_LINK -> cutStores(one, other, true, length);
       case STORE_ONE_WAY -> cutStores(one, other, false, length);
-      case LOSS -> losePackets(one, other, length);
+      case LOSS -> losePackets(one, List.of(other), length);
+      case NODE_LOSS -> losePackets(one, List.of(other, 6 - one - other), length);
       case ISOLATE -> cut(one, List.of(other, 6 - one - other), true, length);
       case PAUSE -> pause(one);
+      case STARVED -> throttle(one, length);
       case CPU -> starve(length);
       case CLOCK -> jumpClock(one, other, length);
     };
@@ -191,12 +197,27 @@ final class SickNodeFaults {
         other);
   }
 
-  private Injected losePackets(int one, int other, Duration length) throws InterruptedException {
-    cluster.losePackets(one, other, PACKET_LOSS);
+  private Injected losePackets(int node, List<Integer> to, Duration length)
+      throws InterruptedException {
+    to.forEach(other -> cluster.losePackets(node, other, PACKET_LOSS));
     Thread.sleep(length.toMillis());
     cluster.healLinks(false);
+    String what = "20 %% packet loss between node%d and %s".formatted(node, to);
+    return to.size() == 1
+        ? new Injected(what, node, to.getFirst())
+        : new Injected(what, Optional.of("node" + node));
+  }
+
+  /** The stalls are around the time after which a node counts as unreachable. */
+  private Injected throttle(int node, Duration length) throws IOException, InterruptedException {
+    for (long began = now(); now() - began < length.toNanos(); ) {
+      cluster.process(node).signal("STOP");
+      Thread.sleep(random.nextInt(200, 2600));
+      cluster.process(node).signal("CONT");
+      Thread.sleep(random.nextInt(10, 150));
+    }
     return new Injected(
-        "20 %% packet loss between node%d and node%d".formatted(one, other), one, other);
+        "node%d is starved of CPU time".formatted(node), Optional.of("node" + node));
   }
 
   private Injected pause(int node) throws IOException, InterruptedException {
