@@ -137,6 +137,10 @@ public final class SnapshotStorePlugin extends SnapshotStore {
         // No damage: a split has just moved the entity, for example.
         throw e;
       } catch (RuntimeException e) {
+        // After a pause of this node, a new leader's writes can delete the snapshot under the read.
+        if (!SnapshotRecords.read(reader, persistenceId).roots().containsValue(root.getValue())) {
+          throw new Refusal(Refusal.Code.UNAVAILABLE, "another node has replaced the snapshot");
+        }
         log.error("Snapshot {} of {} cannot be read", root.getKey(), persistenceId, e);
         failure = Optional.of(e);
       }

@@ -3,12 +3,18 @@ package dev.staffetta.journal;
 import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /** Writes version 2 of a {@link SampleEvent}, and reads version 1 too. */
 public final class SampleEventSerializer extends SerializerWithStringManifest {
   /** A text that is written, but cannot be read back. */
   static final String UNREADABLE = "unreadable";
+
+  /** Each action runs once, when its text is next read. */
+  static final Map<String, Runnable> ON_READ = new ConcurrentHashMap<>();
 
   @Override
   public int identifier() {
@@ -39,6 +45,7 @@ public final class SampleEventSerializer extends SerializerWithStringManifest {
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     String text = new String(bytes, StandardCharsets.UTF_8);
+    Optional.ofNullable(ON_READ.remove(text)).ifPresent(Runnable::run);
     if (text.equals(UNREADABLE)) {
       throw new NotSerializableException(text);
     }

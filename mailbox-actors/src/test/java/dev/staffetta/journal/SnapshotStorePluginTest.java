@@ -408,6 +408,19 @@ class SnapshotStorePluginTest {
   }
 
   @Test
+  void aSnapshotThatIsReplacedWhileItLoadsIsNotTakenForDamage() {
+    save(1, new SampleSnapshot("overtaken", List.of(part(1))));
+    setLastEvent(2);
+    SampleEventSerializer.ON_READ.put(
+        "overtaken", () -> replaceAll(2, new SampleSnapshot("second", List.of(part(2)))));
+
+    node.snapshots().tell(new LoadSnapshot(id, LATEST, Long.MAX_VALUE), probe.getRef());
+
+    assertThat(probe.expectMsgClass(Duration.ofSeconds(20), LoadSnapshotFailed.class).cause())
+        .hasStackTraceContaining("another node has replaced the snapshot");
+  }
+
+  @Test
   void aReaderOfTheReplicaFollowsAReplacement() {
     save(1, new SampleSnapshot("first", List.of(part(1))));
     setLastEvent(2);
