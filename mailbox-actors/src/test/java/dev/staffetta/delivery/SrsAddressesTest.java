@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The key of the Sender Rewriting Scheme and its long senders, on a real store. */
 class SrsAddressesTest {
   private static final MailAddress CAROL = new MailAddress("carol", "far.example");
-  private static final Instant NOW = Instant.now();
   private static final String CONFIGURED = "0123456789abcdef";
+
+  private final Instant now = Instant.now();
 
   @TempDir Path directory;
 
@@ -29,28 +30,28 @@ class SrsAddressesTest {
   void allNodesUseOneGeneratedKeyUnlessOneIsConfigured() {
     MailAddress issued;
     try (Store store = TestStores.at(directory).open()) {
-      assertThat(rewritten(new SrsAddresses("", store, () -> false), CAROL, NOW))
+      assertThat(rewritten(new SrsAddresses("", store, () -> false), CAROL, now))
           .as("before finalization")
           .isEqualTo(CAROL);
       SrsAddresses idle = node(store);
       MailAddress forged = new MailAddress("SRS0=aaaaaa=aa=far.example=carol", "example.com");
-      assertThat(original(idle, forged, NOW)).isEmpty();
+      assertThat(original(idle, forged, now)).isEmpty();
 
-      CompletionStage<MailAddress> rival = node(store).rewritten(CAROL, "example.com", NOW);
-      issued = rewritten(node(store), CAROL, NOW);
+      CompletionStage<MailAddress> rival = node(store).rewritten(CAROL, "example.com", now);
+      issued = rewritten(node(store), CAROL, now);
 
       assertThat(await(rival)).isEqualTo(issued);
-      assertThat(original(idle, issued, NOW)).contains(CAROL);
+      assertThat(original(idle, issued, now)).contains(CAROL);
     }
     try (Store store = TestStores.at(directory).open()) {
-      assertThat(original(node(store), issued, NOW)).contains(CAROL);
+      assertThat(original(node(store), issued, now)).contains(CAROL);
 
       SrsAddresses configured = new SrsAddresses(CONFIGURED, store, () -> true);
       MailAddress earlier =
-          new SrsRewriter(CONFIGURED).rewritten(CAROL, "example.com", NOW).orElseThrow();
-      assertThat(rewritten(configured, CAROL, NOW)).isEqualTo(earlier);
-      assertThat(original(configured, earlier, NOW)).contains(CAROL);
-      assertThat(original(configured, issued, NOW)).isEmpty();
+          new SrsRewriter(CONFIGURED).rewritten(CAROL, "example.com", now).orElseThrow();
+      assertThat(rewritten(configured, CAROL, now)).isEqualTo(earlier);
+      assertThat(original(configured, earlier, now)).contains(CAROL);
+      assertThat(original(configured, issued, now)).isEmpty();
     }
   }
 
@@ -67,11 +68,11 @@ class SrsAddressesTest {
       SrsAddresses issuer = node(store);
       SrsAddresses other = node(store);
       for (MailAddress sender : senders) {
-        MailAddress issued = rewritten(issuer, sender, NOW);
+        MailAddress issued = rewritten(issuer, sender, now);
 
         assertThat(issued.domain()).isEqualTo("example.com");
         assertThat(TestStores.bytes(issued.localPart())).hasSizeLessThanOrEqualTo(64);
-        assertThat(original(other, issued, NOW.plus(Duration.ofDays(21)))).contains(sender);
+        assertThat(original(other, issued, now.plus(Duration.ofDays(21)))).contains(sender);
       }
     }
   }
@@ -79,10 +80,10 @@ class SrsAddressesTest {
   @Test
   void aLongSenderIsStoredOnlyAfterFinalizationAndUntilItsAddressExpires() {
     MailAddress sender = new MailAddress("c".repeat(60), "far.example");
-    Instant lastValid = NOW.minus(Duration.ofDays(20));
-    Instant expired = NOW.minus(Duration.ofDays(23));
+    Instant lastValid = now.minus(Duration.ofDays(20));
+    Instant expired = now.minus(Duration.ofDays(23));
     try (Store store = TestStores.at(directory).open()) {
-      assertThat(rewritten(new SrsAddresses(CONFIGURED, store, () -> false), sender, NOW))
+      assertThat(rewritten(new SrsAddresses(CONFIGURED, store, () -> false), sender, now))
           .isEqualTo(sender);
       SrsAddresses srs = node(store);
       MailAddress recent = rewritten(srs, sender, lastValid);
@@ -92,7 +93,7 @@ class SrsAddressesTest {
       srs.startExpiry((interval, task) -> task.run());
 
       StoreCluster.soon().until(() -> original(srs, old, expired).isEmpty());
-      assertThat(original(srs, recent, NOW)).contains(sender);
+      assertThat(original(srs, recent, now)).contains(sender);
     }
   }
 
