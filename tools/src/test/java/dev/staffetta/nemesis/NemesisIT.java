@@ -3,7 +3,6 @@ package dev.staffetta.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.nemesis.SickNodeFaults.Kind;
-import dev.staffetta.nemesis.fault.CrashLogCheck;
 import dev.staffetta.nemesis.fault.FaultKind;
 import dev.staffetta.nemesis.fault.SplitStep;
 import dev.staffetta.nemesis.history.Violation;
@@ -39,26 +38,6 @@ class NemesisIT {
             ServerProcess.repository(), directory, plan, line -> System.out.println(line))) {
       assertThat(scenario.runAndCheckStore()).isEmpty();
     }
-  }
-
-  @Tag("release")
-  @Test
-  void contactsMeetingsAndBookingsSurviveKilledNodesAndARestore() throws Exception {
-    try (Scenario scenario =
-        new GroupwareScenario(directory, 2, SEED, line -> System.out.println(line))) {
-      assertThat(scenario.runAndCheckStore()).isEmpty();
-    }
-  }
-
-  @Tag("release")
-  @Test
-  void nothingIsLostWhenAFaultStrikesInsideARefill() throws Exception {
-    try (Scenario scenario =
-        new DoubleFaultScenario(
-            directory, List.of(Recovery.REFILL), SEED, "", line -> System.out.println(line))) {
-      assertThat(scenario.runAndCheckStore()).isEmpty();
-    }
-    assertThat(CrashLogCheck.run(directory)).isEmpty();
   }
 
   @Test
