@@ -156,7 +156,7 @@ final class SrsRewriter {
         given.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
   }
 
-  static String day(Instant now) {
+  private static String day(Instant now) {
     int day =
         (int) Math.floorMod(TimeUnit.SECONDS.toDays(now.getEpochSecond()), (long) DAY_MODULUS);
     return "" + DIGITS.charAt(day / 32) + DIGITS.charAt(day % 32);
@@ -172,7 +172,7 @@ final class SrsRewriter {
   }
 
   /** The hash ignores case, which other servers may change. */
-  String hash(String day, String scope, MailAddress sender) {
+  private String hash(String day, String scope, MailAddress sender) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.staffetta.delivery.ClusterDeliveryService;
-import dev.staffetta.delivery.ReleasedSrsAddresses;
+import dev.staffetta.delivery.IssuedSrsAddresses;
 import dev.staffetta.mime.MessageParser;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
@@ -376,10 +376,9 @@ class ForwardingTest {
   @Test
   void aRewrittenSenderIsNoWayAroundAFullBacklog() {
     MailAddress alias = aliasWithFullBacklog("returned.example");
-    String rewritten = ReleasedSrsAddresses.localPart(FORWARDING_KEY, alias);
+    MailAddress rewritten = IssuedSrsAddresses.of(FORWARDING_KEY, alias, alias.domain());
 
-    assertThat(await(deliveries.find(new MailAddress(rewritten, alias.domain()))))
-        .isEqualTo(DeliveryService.RecipientStatus.FULL);
+    assertThat(await(deliveries.find(rewritten))).isEqualTo(DeliveryService.RecipientStatus.FULL);
   }
 
   @Test
@@ -401,22 +400,23 @@ class ForwardingTest {
   }
 
   @Test
-  void aRewrittenSenderUnderAnotherDomainDoesNotTakeItsRelayHost() {
+  void aReturnedBounceDoesNotTakeTheRelayHostOfTheForwardingDomain() {
     running.account("owner@relayed.example");
     await(
         running
             .mail()
             .domainSettings()
             .change("relayed.example", Map.of("relay-host", "127.0.0.1:2525")));
-    String rewritten = ReleasedSrsAddresses.localPart(FORWARDING_KEY, CAROL);
+    MailAddress rewritten = IssuedSrsAddresses.of(FORWARDING_KEY, CAROL, "relayed.example");
 
     await(
         deliveries.deliver(
-            new Envelope(Optional.empty(), List.of(new MailAddress(rewritten, "relayed.example"))),
+            new Envelope(Optional.empty(), List.of(rewritten)),
             running.message("From: owner@relayed.example\r\n\r\nbody\r\n")));
 
     assertThat(queues.to("far.example").outbound().relayDomain()).isEmpty();
-    assertThat(queues.to("far.example").outbound().origin()).isEmpty();
+    assertThat(await(deliveries.find(new MailAddress(rewritten.localPart(), "example.com"))))
+        .isEqualTo(DeliveryService.RecipientStatus.UNKNOWN);
   }
 
   /**
