@@ -22,7 +22,7 @@ class PageLogicTest {
             .splitToStream(System.getenv().getOrDefault("PATH", ""))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, "node"))));
     ProcessBuilder command =
-        new ProcessBuilder("node", "src/test/js/webmail.test.mjs").redirectErrorStream(true);
+        new ProcessBuilder("node", "--test", "src/test/js/*.test.mjs").redirectErrorStream(true);
     command.environment().put("TZ", "Europe/Rome");
     Process run = command.start();
     String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
