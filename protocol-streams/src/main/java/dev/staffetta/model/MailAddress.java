@@ -28,17 +28,20 @@ public record MailAddress(String localPart, String domain) {
    */
   @Override
   public String toString() {
+    return quoteIfNeeded(localPart) + "@" + domain;
+  }
+
+  /** A local part as it is written before the {@code @}. */
+  public static String quoteIfNeeded(String localPart) {
     boolean isDotString =
         !localPart.isEmpty()
             && !localPart.startsWith(".")
             && !localPart.endsWith(".")
             && !localPart.contains("..")
             && localPart.chars().allMatch(MailAddress::isAtextOrDot);
-    return (isDotString ? localPart : quoted()) + "@" + domain;
-  }
-
-  private String quoted() {
-    return "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+    return isDotString
+        ? localPart
+        : "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
   /** RFC 5322 3.2.3, with the non-ASCII characters of RFC 6531 3.3. */

@@ -12,6 +12,7 @@ import dev.staffetta.mime.AddressParser;
 import dev.staffetta.mime.DateFieldParser;
 import dev.staffetta.mime.EncodedWords;
 import dev.staffetta.mime.HeaderAddress;
+import dev.staffetta.model.MailAddress;
 import java.text.Normalizer;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
@@ -142,7 +143,8 @@ enum HeaderParsedForm {
     String host = address.host().map(HeaderParsedForm::text).orElse("");
     ObjectNode json = JmapJson.object();
     json.put("name", address.name().map(HeaderParsedForm::text).orElse(null));
-    return json.put("email", host.isEmpty() ? mailbox : mailbox + "@" + host);
+    return json.put(
+        "email", host.isEmpty() ? mailbox : MailAddress.quoteIfNeeded(mailbox) + "@" + host);
   }
 
   private static ArrayNode groups(List<HeaderAddress> addresses) {
