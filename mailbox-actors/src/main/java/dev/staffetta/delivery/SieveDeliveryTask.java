@@ -7,6 +7,7 @@ import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.SpecialUse;
+import dev.staffetta.model.StoreMode;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.SpooledMessage;
 import dev.staffetta.sieve.HeaderEdits;
@@ -76,7 +77,7 @@ final class SieveDeliveryTask {
               (charged, failure) ->
                   failure == null
                       ? reject(rejection.get())
-                      : keepInstead(HeaderEdits.NONE, failure))
+                      : keepInstead(HeaderEdits.NONE, FlagSet.NONE, failure))
           .thenCompose(outcome -> outcome);
     }
     List<DeliveryFanOut.Destination> destinations = destinations();
@@ -162,31 +163,36 @@ final class SieveDeliveryTask {
     for (SieveAction action : result.script().actions()) {
       HeaderEdits edits = result.script().editsOf(action);
       if (action instanceof SieveAction.Keep keep) {
-        destinations.add(destination(edits, () -> keep(edits, keep, "")));
+        destinations.add(destination(edits, FlagSet.NONE, () -> keep(edits, keep, "")));
       } else if (action instanceof SieveAction.FileInto filing) {
         destinations.add(
-            destination(edits, () -> folder(filing).thenCompose(folder -> file(edits, folder))));
+            destination(
+                edits,
+                filing.flags(),
+                () -> folder(filing).thenCompose(folder -> file(edits, folder))));
       } else if (action instanceof SieveAction.Redirect redirect) {
         redirects.computeIfAbsent(edits, same -> new ArrayList<>()).add(redirect.address());
       }
     }
     // One redirect for all targets, because a domain's queue deduplicates by content id.
     redirects.forEach(
-        (edits, targets) -> destinations.add(destination(edits, () -> redirect(edits, targets))));
+        (edits, targets) ->
+            destinations.add(destination(edits, FlagSet.NONE, () -> redirect(edits, targets))));
     return destinations;
   }
 
   /** An action that fails permanently keeps the message instead. */
   private DeliveryFanOut.Destination destination(
-      HeaderEdits edits, Supplier<CompletionStage<Void>> attempt) {
+      HeaderEdits edits, FlagSet flags, Supplier<CompletionStage<Void>> attempt) {
     return new DeliveryFanOut.Destination(
         List.of(mail.recipient()),
         () ->
             DONE.thenCompose(start -> attempt.get())
-                .exceptionallyCompose(failure -> keepInstead(edits, failure)));
+                .exceptionallyCompose(failure -> keepInstead(edits, flags, failure)));
   }
 
-  private CompletionStage<Void> keepInstead(HeaderEdits edits, Throwable failure) {
+  /** The message keeps its flags, but for {@code \Deleted}, which would hide it. */
+  private CompletionStage<Void> keepInstead(HeaderEdits edits, FlagSet flags, Throwable failure) {
     Refusal refusal = Refusal.of(failure);
     if (refusal.code() == Refusal.Code.UNAVAILABLE) {
       return CompletableFuture.failedStage(refusal);
@@ -198,7 +204,7 @@ final class SieveDeliveryTask {
         refusal.getMessage());
     return keep(
         edits,
-        new SieveAction.Keep(FlagSet.NONE),
+        new SieveAction.Keep(flags.after(StoreMode.REMOVE, FlagSet.of(List.of("\\Deleted")))),
         "a Sieve action failed: " + refusal.getMessage());
   }
 

@@ -64,7 +64,7 @@ class SieveDeliveryTest {
               } elsif header :contains "subject" "old" {
                 fileinto :specialuse "\\\\Archive" "Nowhere";
               } elsif header :contains "subject" "lost" {
-                fileinto "Nowhere";
+                fileinto :flags ["\\\\Flagged", "\\\\Deleted"] "Nowhere";
               } elsif header :contains "subject" "both" {
                 fileinto :copy "Archive";
               } elsif header :contains "subject" "waste" {
@@ -250,6 +250,7 @@ class SieveDeliveryTest {
     assertThat(messages("filer", "Archive").size()).isEqualTo(2);
     assertThat(messages("filer", "INBOX").size()).isEqualTo(1);
     deliver("lost", "filer");
+    assertThat(messages("filer", "INBOX").get(2).flags()).isEqualTo(SystemFlags.FLAGGED);
     deliver("anything else", "filer");
     deliver("waste", "filer");
     assertThat(messages("filer", "INBOX").size()).isEqualTo(3);
