@@ -57,27 +57,21 @@ final class LoginRoute extends OwnAccountRoute {
                 path(
                     "recovery-codes",
                     () -> post(() -> withBrowserSession(this::replaceRecoveryCodes))),
-                pathPrefix("programs", this::appPasswords)));
+                path("programs", this::appPasswords)));
   }
 
   private Route appPasswords() {
     return concat(
-        pathEndOrSingleSlash(
-            () ->
-                concat(
-                    get(() -> withBrowserSession((requester, json) -> appPasswords(requester))),
-                    post(() -> withBrowserSession(this::addAppPassword)))),
-        path(
-            name ->
-                delete(
-                    () ->
-                        withBrowserSession(
-                            (requester, json) ->
-                                noContentAfter(
-                                    requester
-                                        .ports()
-                                        .appPasswords()
-                                        .remove(requester.account(), name))))));
+        get(() -> withBrowserSession((requester, json) -> appPasswords(requester))),
+        post(() -> withBrowserSession(this::addAppPassword)),
+        delete(() -> withBrowserSession(LoginRoute::removeAppPassword)));
+  }
+
+  /** The name is not in the path, where a browser would resolve {@code ..}. */
+  private static CompletionStage<HttpResponse> removeAppPassword(
+      Requester requester, JsonNode json) {
+    return noContentAfter(
+        requester.ports().appPasswords().remove(requester.account(), text(json, "name")));
   }
 
   private CompletionStage<HttpResponse> logIn(HttpRequest request, JsonNode json) {
@@ -160,19 +154,24 @@ final class LoginRoute extends OwnAccountRoute {
                         new Refusal(
                             Refusal.Code.CANNOT,
                             "your password is kept in your organization's directory; change it there")))
-        .thenCompose(changed -> renewSession(requester, newPassword));
+        .thenCompose(changed -> renewSession(requester, newPassword, json));
   }
 
   /**
-   * A password change ends all sessions, so this logs the current browser in again. If that needs a
-   * TOTP code or fails, the user logs in manually.
+   * A password change ends all sessions, so this logs the current browser in again. If that fails,
+   * the user logs in manually.
    */
-  private CompletionStage<HttpResponse> renewSession(Requester requester, String password) {
+  private CompletionStage<HttpResponse> renewSession(
+      Requester requester, String password, JsonNode proof) {
     HttpResponse done = HttpResponse.create().withStatus(StatusCodes.NO_CONTENT);
     return context()
         .access()
         .pages()
-        .logIn(requester.account().address(), password, "", browser(requester.request()))
+        .logInAgain(
+            requester.account(),
+            password,
+            Optional.ofNullable(proof.path("passkey").path("id").textValue()),
+            browser(requester.request()))
         .thenApply(
             outcome ->
                 outcome instanceof Outcome.LoggedIn in

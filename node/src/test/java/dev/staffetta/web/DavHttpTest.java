@@ -163,7 +163,7 @@ final class DavHttpTest {
     Awaitility.await().until(() -> client.get("/dav/").status() == 401);
     DavClient phone = DavNode.client(server.web(), address, password);
     phone.get("/dav/").expect(200);
-    browser.send("DELETE", "/login/programs/phone", "");
+    browser.send("DELETE", "/login/programs", "{\"name\":\"phone\"}");
     Awaitility.await().until(() -> phone.get("/dav/").status() == 401);
   }
 

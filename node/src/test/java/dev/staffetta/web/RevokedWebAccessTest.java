@@ -117,7 +117,7 @@ final class RevokedWebAccessTest {
     }
     Caller owner = by(address, TestNode.PASSWORD);
     assertThat(subscribe(owner, "one too many").isMissingNode()).isTrue();
-    session.send("DELETE", "/login/programs/phone", "");
+    session.send("DELETE", "/login/programs", "{\"name\":\"phone\"}");
     session.send("DELETE", "/login", "");
     for (int i = 0; i < 20; i++) {
       assertThat(subscribe(owner, "owner").isTextual()).as("room for number %d", i).isTrue();

@@ -4,6 +4,7 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.BrowserClient;
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,6 +28,14 @@ public interface BrowserSessions {
       String user, String password, String code, InetAddress client) {
     return logIn(user, password, code, BrowserClient.of(client, ""));
   }
+
+  /**
+   * Logs in a user whose second factor, if they have one, the caller has just verified.
+   *
+   * @param passkey its credential id, if that factor was a passkey; the session ends with it
+   */
+  CompletionStage<Outcome> logInAgain(
+      AccountId account, String password, Optional<String> passkey, BrowserClient client);
 
   /** The outcome of a login with the correct password. */
   sealed interface Outcome {

@@ -84,6 +84,30 @@ public final class ShardedBrowserSessions implements BrowserSessions {
     return authenticator.attempt(attempt, () -> open(pending));
   }
 
+  @Override
+  public CompletionStage<Outcome> logInAgain(
+      AccountId account, String password, Optional<String> passkey, BrowserClient client) {
+    LoginAttempt attempt = authenticator.loginAttempt(account.address(), client.address());
+    return authenticator
+        .attempt(attempt, () -> identify(attempt, password))
+        .thenCompose(
+            login -> {
+              LoginState logins = login.credentials().logins();
+              if (!logins.requiresSecondFactor()) {
+                return logIn(account.address(), password, "", client);
+              }
+              Optional<StoredPasskey> stored =
+                  passkey.map(
+                      id ->
+                          logins.storedPasskeys().stream()
+                              .filter(key -> key.credentialId().equals(id))
+                              .findFirst()
+                              .orElseThrow(Authenticator::loggedOutRefusal));
+              return openVerified(login, stored, Optional.empty(), client)
+                  .thenApply(Outcome.class::cast);
+            });
+  }
+
   /** A login by password, with the secret of the session that it may open. */
   private record PasswordLogin(
       LoginAttempt attempt, String password, String code, String secret, BrowserClient client) {
@@ -167,7 +191,7 @@ public final class ShardedBrowserSessions implements BrowserSessions {
    * Opens a session whose second factor the caller has verified.
    *
    * @param passkey empty for a TOTP code
-   * @param assertion empty if the factor has just been enrolled
+   * @param assertion empty if the factor has just been enrolled or used
    */
   CompletionStage<Outcome.LoggedIn> openVerified(
       VerifiedLogin login,

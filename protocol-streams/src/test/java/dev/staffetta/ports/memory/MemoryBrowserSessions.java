@@ -9,6 +9,7 @@ import dev.staffetta.ports.BrowserSessions;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +42,12 @@ final class MemoryBrowserSessions implements BrowserSessions {
           mail.pages.put(token, account.id);
           return new Outcome.LoggedIn(account.id, token, Instant.MAX);
         });
+  }
+
+  @Override
+  public CompletionStage<Outcome> logInAgain(
+      AccountId account, String password, Optional<String> passkey, BrowserClient client) {
+    return logIn(account.address(), password, MemoryMailSystem.CODE, client);
   }
 
   @Override
