@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import {register} from 'node:module';
 import {test} from 'node:test';
 import {decodeText} from '../../main/resources/page/cluster/text-file.js';
-import {pastedAddresses} from '../../main/resources/page/mail/addresses.js';
+import {allWritten, firstBad, pastedAddresses, read} from '../../main/resources/page/mail/addresses.js';
 import {readInvitation, replyTo, unfoldBytes} from '../../main/resources/page/mail/attachments/icalendar.js';
 import {batchesOf} from '../../main/resources/page/mail/calendar/batches.js';
 import {inColumns, inLanes} from '../../main/resources/page/mail/calendar/layout.js';
@@ -13,12 +13,16 @@ import {followStart, readRule, writeRule} from '../../main/resources/page/mail/c
 import {DAY, HOUR, parse, sequence} from '../../main/resources/page/mail/calendar/time.js';
 import {filesToAttach, imageOfDataUrl} from '../../main/resources/page/mail/clipboard.js';
 import {fileNameOf, previewOf} from '../../main/resources/page/mail/file-types.js';
+import {ON_METADATA, around, copiesOf, evaluate} from '../../main/resources/page/mail/filter.js';
 import {filterOf} from '../../main/resources/page/mail/query.js';
 import {splitQuote} from '../../main/resources/page/mail/quotes.js';
+import {rulesOf, written} from '../../main/resources/page/mail/rules/script.js';
 import {senderForReply} from '../../main/resources/page/mail/senders.js';
+import {isPlain} from '../../main/resources/page/mail/text.js';
+
+const filter = (text, locale = 'en-US', skipped = []) => filterOf(text, {foldersNamed: (name) => ({work: ['w'], junk: ['j'], 'Old mail': ['a', 'b']})[name] ?? [], skipped, locale});
 
 test('search understands in:, OR, parentheses, file names and local dates', () => {
-  const filter = (text) => filterOf(text, (name) => ({work: ['w'], 'Old mail': ['a', 'b']})[name] ?? []);
   const [and, or, not] = ['AND', 'OR', 'NOT'].map((operator) => (...conditions) => ({operator, conditions}));
   const [a, b, c] = ['a', 'b', 'c'].map((text) => ({text}));
   for (const [text, expected] of [
@@ -32,7 +36,11 @@ test('search understands in:, OR, parentheses, file names and local dates', () =
     [`${'('.repeat(10_000)}a`, a],
     ['in:work', {inMailbox: 'w'}],
     ['-in:"Old mail"', not(or({inMailbox: 'a'}, {inMailbox: 'b'}))],
-    ['in:missing', not({})],
+    ['From: müller Re: a', and({from: 'müller'}, {text: 'Re:'}, a)],
+    ['IS:Unread', {notKeyword: '$seen'}],
+    ['larger:1,5MB smaller: 2 g', and({minSize: 1_572_864}, {maxSize: 2 ** 31})],
+    ['5 m', and({text: '5'}, {text: 'm'})],
+    ['"from:"', {text: 'from:'}],
     ['in:anywhere', {}],
     ['filename:plan.pdf', {attachmentName: 'plan.pdf'}],
     ['constructor:x', {text: 'constructor:x'}],
@@ -40,6 +48,71 @@ test('search understands in:, OR, parentheses, file names and local dates', () =
   ]) {
     assert.deepEqual(filter(text), expected, text.slice(0, 40));
   }
+});
+
+test('a date is understood as each locale writes it', () => {
+  const midnight = (year, month, day) => ({after: new Date(year, month - 1, day).toISOString().replace('.000', '')});
+  for (const locale of ['en-US', 'en-GB', 'de', 'fr', 'it', 'es', 'pt-BR', 'he', 'ar', 'ar-EG', 'nl', 'ja', 'sv', 'en-CA']) {
+    for (const [month, day] of [[1, 3], [3, 1], [12, 31], [2, 29]]) {
+      const text = new Date(2024, month - 1, day).toLocaleDateString(locale);
+      assert.deepEqual(filter(`after:${text}`, locale), midnight(2024, month, day), `${locale} ${text}`);
+    }
+  }
+  for (const [text, ...date] of [['15/03/2023', 2023, 3, 15], ['1.3.23', 2023, 3, 1], ['2023', 2023, 1, 1], ['2023-03', 2023, 3, 1]]) {
+    assert.deepEqual(filter(`after:${text}`), midnight(...date), text);
+  }
+});
+
+test('a term that cannot be understood is refused with its cause', () => {
+  for (const [reason, ...terms] of [
+    ['badSearchDate', 'after:31.02.2023', 'before:yesterday', 'after:15/03', 'before:1/2/3/4', 'after:2023-13-01', 'after:'],
+    ['badSearchSize', 'larger:5', 'smaller:big', 'larger:1,000K'],
+    ['badSearchFolder', 'in:missing', '-in:missing'],
+    ['badSearchTerm', 'is:new', 'has:files', 'from:', 'subject:""'],
+  ]) {
+    terms.forEach((message) => assert.throws(() => filter(`a ${message}`), {reason, message}));
+  }
+});
+
+test('a search means the copies of a message in the folders that it allows, and Junk only on request', () => {
+  for (const [text, folders, expected] of [
+    ['x', 'wj', 'w'], ['x', 'j', ''], ['-in:work x', 'j', ''], ['-(in:work x)', 'j', ''], ['-in:work x', 'wa', ''], ['in:work x', 'wa', 'w'],
+    ['in:junk', 'wj', 'j'], ['in:anywhere x', 'wj', 'wj'], ['in:work OR x', 'wa', 'wa'], ['in:work in:junk', 'wj', 'wj'], ['is:unread', 'w', 'w'],
+  ]) {
+    const mail = {mailboxIds: Object.fromEntries([...folders].map((id) => [id, true]))};
+    assert.equal(copiesOf(mail, filter(text, 'en', ['j'])).join(''), expected, text);
+  }
+});
+
+test('the periods around any messages have them all, and leave out the years between', () => {
+  for (let count = 1; count < 60; count++) {
+    const at = (seconds) => ({receivedAt: new Date(seconds * 1000).toISOString()});
+    const mails = Array.from({length: count}, (_, index) => at((index % 3) * 1e8 + (index * 7919) % 101));
+    const periods = around(mails);
+    assert.ok(periods.conditions.length <= 16 && mails.every((mail) => evaluate(periods, mail, ON_METADATA)), `${count} messages`);
+    assert.equal(evaluate(periods, at(5e7), ON_METADATA), false);
+  }
+});
+
+test('filters ignore case in any script, and those of release 0.4.0 are still filters', () => {
+  const rules = [{isAny: true, tests: [{field: 'subject', text: 'счёт'}, {field: 'text', text: 'für :contains'}, {field: 'from', text: 'shop'}], isStarred: true}];
+  assert.match(written(rules), /"comparator-i;unicode-casemap"[^]*header :comparator "i;unicode-casemap" :contains "subject" "счёт"/);
+  assert.deepEqual(rulesOf(written(rules)), rules);
+  assert.deepEqual(rulesOf(written(rules).replace(', "comparator-i;unicode-casemap"', '').replaceAll(':comparator "i;unicode-casemap" ', '')), rules);
+});
+
+test('a paragraph with a style is not plain text', () => {
+  assert.ok(isPlain('<div dir="auto">a style="b"</div><p class="x" style=""><br></p>'));
+  ['<p style="color:red">a</p>', '<div align="center">a</div>', '<p dir="rtl">a</p>', '<pre>a</pre>'].forEach((html) => assert.ok(!isPlain(html), html));
+});
+
+test('an address with a quoted local part survives the address field', () => {
+  for (const email of ['"john doe"@ext.test', '"a,b;c"@ext.test', '"a@b"@ext.test', String.raw`"a\"b"@ext.test`, '"<a>"@ext.test']) {
+    const people = [{name: null, email}, {name: 'Doe, John', email}];
+    assert.deepEqual(read(pastedAddresses(allWritten(people))), people);
+    assert.equal(firstBad(allWritten(people)), undefined);
+  }
+  assert.equal(firstBad('john doe@ext.test'), 'john doe@ext.test');
 });
 
 test('pasted addresses become a list, and nothing is dropped', () => {

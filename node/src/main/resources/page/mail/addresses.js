@@ -23,19 +23,20 @@ export function written(/** @type {Address} */ {name, email}) {
 export const allWritten = (/** @type {Address[] | null | undefined} */ addresses) => (addresses ?? []).map(written).join(', ');
 
 /** The pieces of a field, each with where it stands; commas in quotes divide nothing. */
-const pieces = (/** @type {string} */ text) => [...text.matchAll(/(?:"[^"]*"|[^,;"])+/g)].filter(([piece]) => piece.trim());
+const pieces = (/** @type {string} */ text) => [...text.matchAll(/(?:"(?:[^"\\]|\\.)*"|[^,;"])+/g)].filter(([piece]) => piece.trim());
 
 /** What is written in a field: addresses. */
 export const read = (/** @type {string} */ text) =>
   pieces(text).map(([piece]) => {
-    const [, name, email] = /^\s*(.*?)\s*<([^<>]*)>\s*$/.exec(piece) ?? [];
+    const [, name, email] = /^\s*(.*?)\s*<((?:"(?:[^"\\]|\\.)*")?[^<>]*)>\s*$/.exec(piece) ?? [];
     return email === undefined ? {name: null, email: piece.trim()} : {name: name.replaceAll('"', '').trim() || null, email: email.trim()};
   });
 
 /** What is wrong with what is written, if anything. */
-export const firstBad = (/** @type {string} */ text) => read(text).find(({email}) => !/^[^\s@]+@[^\s@]+$/.test(email))?.email;
+export const firstBad = (/** @type {string} */ text) => read(text).find(({email}) => !/^(?:"(?:[^"\\]|\\.)+"|[^\s@]+)@[^\s@]+$/.test(email))?.email;
 
-const ADDRESS = /[^\s<>,;:"()[\]]+@[^\s<>,;:"()[\]]+/g;
+/** The part before the @ may be quoted (RFC 5322 3.4.1). */
+const ADDRESS = /(?:"(?:[^"\\]|\\.)+"|[^\s<>,;:"()[\]]+)@[^\s<>,;:"()[\]]+/g;
 
 /**
  * Turns pasted text into a list for an address field: a spreadsheet column, rows of name and address, or another client's list.

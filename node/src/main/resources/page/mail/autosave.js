@@ -2,7 +2,7 @@
 // stored in the browser at every change, and saved on the server a moment later, again and again if that fails.
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {newId, putDraft, returnToShared, wasSent} from './draft-server.js';
+import {newId, putDraft, returnToShared, wasDeleted, wasSent} from './draft-server.js';
 import {lockDraft, removeDraft, storeDraft} from './draft-store.js';
 import {Refused, userName} from './jmap.js';
 import {Unreachable, reasonOf} from './reach.js';
@@ -130,6 +130,20 @@ export async function saveNow(letter, sentAt) {
   letter.isSaved = workOf(letter).edits === edits;
 }
 
+/** The open draft is no longer saved once it has been deleted, here or in another client. */
+export function checkOpenDraft() {
+  const {letter} = state;
+  if (letter?.draft && letter.isSaved) {
+    inTurn(letter, async () => {
+      if (letter.isSaved && await wasDeleted(letter) && state.letter === letter) {
+        letter.isSaved = false;
+        change({letterTrouble: t('draftDeleted')});
+        keep(letter);
+      }
+    }).catch(() => {});
+  }
+}
+
 /** If the answer to Send was lost, finds out what happened and tells the user. Returns whether the message was sent. */
 export async function confirmSend(/** @type {Letter} */ letter) {
   if (!letter.unconfirmedSend) {
@@ -145,7 +159,7 @@ export async function confirmSend(/** @type {Letter} */ letter) {
     untrack(letter);
   }
   change(state.letter === letter ? {letterTrouble: outcome} : {});
-  notify(outcome);
+  notify(outcome, undefined, undefined, 'lasting');
   return isSent;
 }
 

@@ -2,11 +2,11 @@ import {html, repeat} from '../parts/html.js';
 import {icon, iconButton} from '../parts/icons.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {mark, moveTo, openRows, rowsOf, toggleStar} from './actions.js';
+import {mark, moveInto, openRows, toggleStar} from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import {bodyView} from './body.js';
 import {CONTACTS, SENDER_LISTS, SIEVE, capability, downloadPath, isSupport} from './jmap.js';
-import {answeredView, hueOf, letterOf, toolsView} from './list.js';
+import {answeredView, folderLabels, hueOf, letterOf, toolsView} from './list.js';
 import {folderOf} from './mailboxes.js';
 import {dateOf, readOpened} from './mails.js';
 import {go, here, threadLink} from './place.js';
@@ -28,9 +28,9 @@ export function conversationView(/** @type {any} */ {thread}) {
   return html`<main class="conversation" tabindex="0" @filled=${keepAnchor}>
     <div class="tools" role="toolbar" aria-label=${t('conversation')}>
       <span class="back">${iconButton('back', `${t('back')} (u)`, () => go(threadLink('')))}</span>
-      ${toolsView(openRows)}
+      ${openRows().length || !thread.mails.length ? toolsView(openRows) : ''}
       <span class="grow"></span>
-      <span class=${thread.mails.some((/** @type {any} */ mail) => mail.keywords.$flagged) ? 'star' : ''}>${mayHere('maySetKeywords') ? iconButton('star', `${t('star')} (s)`, () => toggleStar(openRows())) : ''}</span>
+      <span class=${openRows()[0]?.mails.some((mail) => mail.keywords.$flagged) ? 'star' : ''}>${mayHere('maySetKeywords') && openRows().length ? iconButton('star', `${t('star')} (s)`, () => toggleStar(openRows())) : ''}</span>
     </div>
     ${thread.isGone || (state.isAlone && !thread.mails.length)
       ? html`<p class="soft pad">${state.isAlone ? t('needsConnection') : t('gone')}</p>`
@@ -44,13 +44,13 @@ export function conversationView(/** @type {any} */ {thread}) {
 const ANCHOR_MARGIN_PX = 100;
 
 /** The conversation that was last scrolled to a message, and how far. */
-let anchor = {id: '', index: 0, scrollTop: 0};
+let anchor = {id: '', key: '', index: 0, scrollTop: 0};
 
-/** Scrolls a conversation that has just been opened to its first unread message, or else to its last. */
+/** Scrolls a conversation that has just been opened to its first open message. */
 export async function scrollToUnread() {
   const {thread} = state;
-  if (thread?.id !== anchor.id) {
-    anchor = {id: thread?.id ?? '', index: thread?.mails.findIndex((/** @type {any} */ mail) => thread.opened.has(mail.id)) ?? 0, scrollTop: -1};
+  if (thread?.id !== anchor.id || thread.key !== anchor.key) {
+    anchor = {id: thread?.id ?? '', key: thread?.key ?? '', index: thread?.mails.findIndex((/** @type {any} */ mail) => thread.opened.has(mail.id)) ?? 0, scrollTop: -1};
     // After the pending redraw.
     await Promise.resolve();
     keepAnchor();
@@ -77,28 +77,34 @@ async function open(/** @type {any} */ mail) {
   mark([mail], '$seen', true);
 }
 
-const closedView = (/** @type {any} */ mail) => html`<article class="mail closed">
+/** In a search, the hits are marked: only they are moved or deleted. */
+const hitClass = (/** @type {{id: string}} */ {id}) => (here().sought && state.thread.meant.has(id) ? 'hit' : '');
+
+/** Where a message is, unless that is the open folder. */
+const placeView = (/** @type {import('./mails.js').Mail} */ mail) => (mail.mailboxIds[here().folder] ? '' : folderLabels(mail.accountId, Object.keys(mail.mailboxIds)));
+
+const closedView = (/** @type {any} */ mail) => html`<article class="mail closed ${hitClass(mail)} ${mail.keywords.$seen ? '' : 'unread'}">
   <button class="plain" aria-expanded="false" @click=${() => open(mail)}>
     <span class="avatar" .style=${hueOf(mail.from?.[0])} aria-hidden="true">${letterOf(mail.from?.[0])}</span>
     <b class="cut" dir="auto">${nameOf(mail.from?.[0])}</b>
     <span class="grow cut soft" dir="auto">${clean(mail.preview)}</span>
-    ${answeredView(mail)}<time class="soft small" datetime=${mail.receivedAt}>${briefTime(mail.receivedAt)}</time></button></article>`;
+    ${placeView(mail)}${answeredView(mail)}<time class="soft small" datetime=${mail.receivedAt}>${briefTime(mail.receivedAt)}</time></button></article>`;
 
-const draftView = (/** @type {any} */ mail) => html`<article class="mail closed">
+const draftView = (/** @type {any} */ mail) => html`<article class="mail closed ${hitClass(mail)}">
   <button class="plain" @click=${() => resume(mail)}>
     <span class="avatar" aria-hidden="true">${icon('write')}</span><b class="wrong">${t('draft')}</b>
     <span class="grow cut soft" dir="auto">${clean(mail.preview)}</span></button></article>`;
 
 function openView(/** @type {any} */ mail, /** @type {boolean} */ isLast) {
   const from = mail.from?.[0];
-  return html`<article class="mail">
+  return html`<article class="mail ${hitClass(mail)}">
     <header>
       <span class="avatar" .style=${hueOf(from)} aria-hidden="true">${letterOf(from)}</span>
       <div class="grow">
         <div class="line"><b dir="auto">${nameOf(from) || t('nobody')}</b>
           ${from && nameOf(from) !== from.email ? html`<span class="soft small"><bdi>${clean(from.email)}</bdi></span>` : ''}
-          ${mail.bodyValues && from ? html`${verdictView(mail)}${isSupport() ? '' : unsubscribeView(mail)}` : ''}${answeredView(mail)}</div>
-        <details class="people small soft"><summary class="cut">${t('to', named([...(mail.to ?? []), ...(mail.cc ?? [])]) || t('nobody'))}</summary>${fieldsView(mail)}</details>
+          ${mail.bodyValues && from ? html`${verdictView(mail)}${isSupport() ? '' : unsubscribeView(mail)}` : ''}${placeView(mail)}${answeredView(mail)}</div>
+        <details class="people small soft"><summary class="cut">${t('to', named([...(mail.to ?? []), ...(mail.cc ?? []), ...(mail.bcc ?? [])]) || t('nobody'))}</summary>${fieldsView(mail)}</details>
       </div>
       <time class="soft small" datetime=${mail.receivedAt} title=${longTime(mail.receivedAt)}>${briefTime(mail.receivedAt)}</time>
       ${isSupport() ? '' : iconButton('reply', `${t('reply')} (r)`, () => answer(mail, false))}
@@ -116,12 +122,16 @@ function openView(/** @type {any} */ mail, /** @type {boolean} */ isLast) {
   </article>`;
 }
 
+/** Some messages of the open conversation, for an action that is about them and not about the list. @returns {import('./mails.js').Row} */
+const rowOf = (/** @type {import('./mails.js').Mail[]} */ mails, /** @type {import('./filter.js').Filter} */ filter) =>
+  ({id: mails[0].threadId, scope: {accountId: mails[0].accountId, filter}, mail: mails[0], mails});
+
 function snoozeView(/** @type {any} */ mail) {
   const until = snoozeOf(mail);
-  const rows = () => openRows().map((row) => ({...row, mails: row.mails.filter(snoozeOf)}));
+  const rows = () => [rowOf(state.thread.mails.filter(snoozeOf), {inMailbox: folderOf('snoozed').id})];
   return until
     ? html`<div class="ask small">${icon('snoozed')}<span class="grow">${t('snoozedUntil', longTime(until))}</span>
-        ${maySnooze() ? html`<button class="link" @click=${() => moveTo(rows(), folderOf('inbox').id)}>${t('unsnooze')}</button>` : ''}</div>`
+        ${maySnooze() ? html`<button class="link" @click=${() => moveInto(rows(), folderOf('inbox'))}>${t('unsnooze')}</button>` : ''}</div>`
     : '';
 }
 
@@ -169,10 +179,13 @@ async function listSender(/** @type {any} */ mail, /** @type {'blocked' | 'allow
     const lists = await import('./settings/sender-lists.js');
     const before = await lists.listSender(email, name);
     const junk = folderOf('junk');
-    const target = name === 'blocked' ? junk : mail.mailboxIds[junk?.id] && folderOf('inbox');
-    const row = {id: mail.threadId, mail, mails: [mail]};
-    const moveBack = target && here().thread === row.id ? await moveTo([row], target.id, text) : undefined;
-    notify(text, t('undo'), () => Promise.all([lists.listSender(email, before), moveBack?.()]).catch((refusal) => notify(t('notDone', refusal.message))));
+    const isInJunk = Boolean(mail.mailboxIds[junk?.id]);
+    const undoAlso = () => lists.listSender(email, before);
+    if (junk && isInJunk !== (name === 'blocked') && here().thread === mail.threadId) {
+      await moveInto([rowOf([mail], isInJunk ? {inMailbox: junk.id} : {})], isInJunk ? folderOf('inbox') : junk, {text: () => text, undoAlso});
+    } else {
+      notify(text, t('undo'), () => undoAlso().catch((refusal) => notify(t('notDone', refusal.message))));
+    }
   } catch (refusal) {
     notify(t('notDone', /** @type {Error} */ (refusal).message));
   }
@@ -180,7 +193,7 @@ async function listSender(/** @type {any} */ mail, /** @type {'blocked' | 'allow
 
 const filterLike = async (/** @type {any} */ mail) => (await import('./rules/cards.js')).filterLike(mail);
 
-const fieldsView = (/** @type {any} */ mail) => html`<dl>${[['fieldFrom', mail.from], ['fieldTo', mail.to], ['fieldCc', mail.cc], ['fieldReplyTo', mail.replyTo]]
+const fieldsView = (/** @type {any} */ mail) => html`<dl>${[['fieldFrom', mail.from], ['fieldTo', mail.to], ['fieldCc', mail.cc], ['fieldBcc', mail.bcc], ['fieldReplyTo', mail.replyTo]]
   .filter(([, people]) => people?.length)
   .map(([name, people]) => html`<dt>${t(name)}</dt><dd>${people.map((/** @type {any} */ one) => html`<bdi>${clean(one.name)} &lt;${clean(one.email)}&gt;</bdi><br>`)}</dd>`)}
   <dt>${t('fieldDate')}</dt><dd>${longTime(dateOf(mail))}</dd>
@@ -206,8 +219,4 @@ function verdictView(/** @type {any} */ mail) {
 export const lastLetter = () => state.thread?.mails.findLast((/** @type {any} */ mail) => !mail.keywords.$draft && mail.bodyValues);
 
 /** The conversation was looked at: nothing of it is new any more. */
-export const sawThread = () => {
-  const {mails, opened, id} = state.thread;
-  const others = rowsOf([id]).flatMap((/** @type {any} */ row) => row.mails);
-  return mark([...new Set([...mails.filter((/** @type {any} */ mail) => opened.has(mail.id)), ...others.filter((/** @type {any} */ mail) => opened.has(mail.id))])], '$seen', true);
-};
+export const sawThread = () => mark(state.thread.mails.filter((/** @type {any} */ mail) => state.thread.opened.has(mail.id)), '$seen', true);

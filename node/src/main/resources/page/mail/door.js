@@ -126,10 +126,15 @@ async function entered(/** @type {SubmitEvent} */ event) {
 
 const focusCode = () => /** @type {HTMLElement | null} */ (document.querySelector('input[name=code]'))?.focus();
 
-function losePhone() {
-  change({isPhoneLost: true, doorTrouble: ''});
+function toggleRecoveryCode() {
+  change({isPhoneLost: !state.isPhoneLost, doorTrouble: ''});
   setTimeout(focusCode);
 }
+
+/** The ways out of the second step: to the other kind of code, and back to the password. */
+const codeLinksView = (/** @type {boolean} */ isPhoneLost) => html`
+  <p><button type="button" class="link" @click=${toggleRecoveryCode}>${t(isPhoneLost ? 'noRecoveryCode' : 'phoneLost')}</button></p>
+  <p><button type="button" class="link" @click=${() => change({wantsCode: false, isPhoneLost: false, doorTrouble: ''})}>${t('back')}</button></p>`;
 
 /** The page before somebody is logged in. */
 export function doorView(/** @type {any} */ all) {
@@ -143,16 +148,15 @@ const formView = (/** @type {any} */ {isBusy, wantsCode, isPhoneLost, doorTroubl
     <label ?hidden=${wantsCode}>${t('address')}<input name="address" type="email" autocomplete="username webauthn" placeholder="anna@example.com" required autofocus @change=${loadBrandOfField}></label>
     <label ?hidden=${wantsCode}>${t('password')}<input name="password" type="password" autocomplete="current-password" ?required=${!state.hasSso}></label>
     ${needsPasskey
-      ? html`${passkeyDoor?.confirmView(true)}<p><button type="button" class="link" @click=${losePhone}>${t('phoneLost')}</button></p>`
+      ? passkeyDoor?.confirmView(true)
       : wantsCode
       ? html`${isPhoneLost ? '' : html`<p>${t('codeWanted')}</p>`}
           <label>${t(isPhoneLost ? 'recoveryCode' : 'code')}<input name="code" autocomplete=${isPhoneLost ? 'off' : 'one-time-code'} inputmode=${isPhoneLost ? 'text' : 'numeric'}
-            autocapitalize="none" spellcheck="false" required><small>${t(isPhoneLost ? 'recoveryCodeHint' : 'codeHint')}</small></label>
-          ${isPhoneLost ? '' : html`<p><button type="button" class="link" @click=${losePhone}>${t('phoneLost')}</button></p>`}`
+            autocapitalize="none" spellcheck="false" required><small>${t(isPhoneLost ? 'recoveryCodeHint' : 'codeHint')}</small></label>`
       : ''}
     ${doorTrouble ? html`<p class="wrong" role="alert">${doorTrouble}</p>` : ''}
     ${needsPasskey ? '' : html`<button class="first" ?disabled=${isBusy}>${t('logIn')}</button>`}
     ${!wantsCode ? passkeyDoor?.aloneView() : hasPasskey && !needsPasskey ? passkeyDoor?.confirmView(false) : ''}
     ${wantsCode ? '' : ssoView()}
-    ${wantsCode ? '' : html`<p><a href="/recovery">${t('forgotPassword')}</a></p>`}
+    ${wantsCode ? codeLinksView(isPhoneLost) : html`<p><a href="/recovery">${t('forgotPassword')}</a></p>`}
   </form></main>`;

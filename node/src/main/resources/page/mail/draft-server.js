@@ -6,6 +6,7 @@ import {MAIL, Refused, account, ask, call, capability, from, set, userName} from
 import {folderFor} from './mailboxes.js';
 import {Unreachable} from './reach.js';
 import {cleaned} from './sanitize.js';
+import {discardFolders} from './scope.js';
 import {adoptFiles, copyEmails} from './sharing/transfer.js';
 import {attachLogos} from './signature.js';
 import {isPlain, textOf} from './text.js';
@@ -64,6 +65,12 @@ export async function ownFiles(/** @type {Letter} */ letter) {
 export async function wasSent(/** @type {Letter} */ letter) {
   const [{list}] = await call(['Email/get', {ids: [letter.draft], properties: ['keywords']}]);
   return list.some((/** @type {any} */ mail) => !mail.keywords.$draft);
+}
+
+/** Whether the saved version is gone, or only in Trash or Junk. */
+export async function wasDeleted(/** @type {Letter} */ letter) {
+  const [{list: [mail]}] = await call(['Email/get', {ids: [letter.draft], properties: ['mailboxIds']}]);
+  return Object.keys(mail?.mailboxIds ?? {}).every((id) => discardFolders(account()).includes(id));
 }
 
 /** Destroys the saved versions, and the shared draft that it began as. */

@@ -27,16 +27,16 @@ export function whereKept(letters = trackedDrafts()) {
   return letters.some(isOnlyInMemory) ? t('keptInTab') : letters.some(isUnsaved) ? t('keptInBrowser') : '';
 }
 
-/** The lines above the page: the connection, and each closed draft that is not saved yet. */
+/** The lines above the page: the connection, each closed draft that is not saved yet, and each message that waits to be sent. */
 export function statusView() {
-  const waiting = trackedDrafts().filter((each) => state.isIn && each.isClosed && (state.isAlone || each.saveError || each.uploads.length));
+  const waiting = trackedDrafts().filter((each) => state.isIn && ((each.isSending && state.isAlone) || (each.isClosed && (state.isAlone || each.saveError || each.uploads.length))));
   return html`${state.isAlone ? html`<p class="alone" role="status">${isOffline()
     ? `${t('offline', longTime(new Date(state.offlineMail.savedAt).toISOString()))} ${whereKept()}`
     : `${t('alone')} ${whereKept()} ${t('reconnecting')}`}</p>` : ''}
     ${state.waitingForIndex && !state.isAlone ? html`<p class="alone" role="status">${t('indexing')}</p>` : ''}
     ${waiting.length ? html`<ul class="unsaved" aria-live="polite">${waiting.map((letter) => html`<li class="line">
       <b class="cut" dir="auto">${t('draft')}: ${letter.subject || t('noSubject')}</b><span class="grow">${problemOf(letter)}</span>
-      <button @click=${() => open(letter)}>${t('openDraft')}</button></li>`)}</ul>` : ''}`;
+      <button ?hidden=${letter.isSending} @click=${() => open(letter)}>${t('openDraft')}</button></li>`)}</ul>` : ''}`;
 }
 
 /** Why a draft is not saved, and where it is instead. */
@@ -44,6 +44,9 @@ export const saveErrorOf = (/** @type {Letter} */ letter) => `${t('notSaved', le
 
 function problemOf(/** @type {Letter} */ letter) {
   const failed = letter.uploads.find((each) => each.error);
+  if (letter.isSending) {
+    return t('sendWaiting');
+  }
   if (letter.unconfirmedSend) {
     return t('sendUnconfirmed');
   }

@@ -2,6 +2,7 @@ import {brandView} from '../parts/brand.js';
 import {begin} from '../parts/dialog.js';
 import {html, nothing, repeat} from '../parts/html.js';
 import {icon} from '../parts/icons.js';
+import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {storageView} from './account-status.js';
 import {copyInto, moveInto, rowsOf} from './actions.js';
@@ -60,29 +61,37 @@ export const rename = (/** @type {Mailbox} */ folder) => begin({
   },
 });
 
-export const remove = (/** @type {Mailbox} */ folder) => begin({
-  title: t('removeFolder', nameOf(folder)),
-  text: t('removeFolderText', folder.totalEmails),
-  button: t('delete'),
-  isDanger: true,
-  run: async () => {
-    await set('Mailbox', {accountId: folder.accountId, destroy: [folder.id], onDestroyRemoveEmails: true});
-    const next = foldersIn(folder.accountId).find((each) => each.id !== folder.id) ?? state.folders[0];
-    go(folderLink(next.id, next.accountId));
-  },
-});
+/** Deletes a folder, after saying what that takes along. */
+export async function remove(/** @type {Mailbox} */ folder) {
+  if (foldersIn(folder.accountId).some((each) => each.parentId === folder.id)) {
+    notify(t('hasSubfolders'));
+    return;
+  }
+  const isFiltered = capability(SIEVE, folder.accountId) && await (await import('./rules/cards.js')).filesInto(wholeName(folder));
+  begin({
+    title: t('removeFolder', nameOf(folder)),
+    text: `${t('removeFolderText', folder.totalEmails)} ${isFiltered ? t('removeFolderFilters') : ''}`,
+    button: t('delete'),
+    isDanger: true,
+    run: async () => {
+      await set('Mailbox', {accountId: folder.accountId, destroy: [folder.id], onDestroyRemoveEmails: true});
+      const next = foldersIn(folder.accountId).find((each) => each.id !== folder.id) ?? state.folders[0];
+      go(folderLink(next.id, next.accountId));
+    },
+  });
+}
 
 /** Dragging a selected row moves the whole selection, or copies it if it may not be removed. */
 async function dropped(/** @type {DragEvent} */ event, /** @type {Mailbox} */ folder) {
   event.preventDefault();
   const thread = event.dataTransfer?.getData('text/x-thread');
-  if (thread) {
+  if (thread && !(folder.id === here().folder && folder.accountId === here().accountId)) {
     const drop = mayHere('mayRemoveItems') ? moveInto : copyInto;
     (folder.role === 'snoozed' ? askWhenToReturn : drop)(state.chosen.has(thread) ? await selectedRows() : rowsOf([thread]), folder);
   }
 }
 
-const count = (/** @type {Mailbox} */ {role, totalThreads, unreadThreads}) => (role === 'drafts' || role === 'snoozed' ? totalThreads : role === 'trash' || role === 'sent' ? 0 : unreadThreads);
+const count = (/** @type {Mailbox} */ {role, totalThreads, unreadEmails}) => (role === 'drafts' || role === 'snoozed' ? totalThreads : role === 'trash' || role === 'sent' ? 0 : unreadEmails);
 
 function folderView(/** @type {Mailbox & {depth?: number}} */ each) {
   const {accountId, folder} = here();

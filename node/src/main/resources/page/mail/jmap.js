@@ -31,9 +31,12 @@ const USED = [CORE, MAIL, SUBMISSION, SIEVE, VACATION, SENDER_LISTS, SNOOZE, CON
 /** @type {any} the session object (RFC 8620 2) */
 let session = null;
 
+/** When a login ends, its session object stays for the work that is still under way. */
+let isLoggedIn = false;
+
 /** Whose mail it is. */
-export const account = () => session?.primaryAccounts[MAIL] ?? '';
-export const userName = () => session?.username ?? '';
+export const account = () => (isLoggedIn ? session.primaryAccounts[MAIL] : '');
+export const userName = () => (isLoggedIn ? session.username : '');
 export const capability = (/** @type {string} */ name, accountId = account()) => session.accounts[accountId]?.accountCapabilities[name];
 
 export const serverCapability = (/** @type {string} */ name) => session.capabilities[name];
@@ -42,7 +45,7 @@ export const serverCapability = (/** @type {string} */ name) => session.capabili
 export const accountsWith = (/** @type {string} */ uri) => Object.entries(session.accounts).filter(([id]) => capability(uri, id)).map(([id, {name}]) => ({id, name}));
 
 /** Whether this is a support session: no other login finds its own account read-only. */
-export const isSupport = () => Boolean(session?.accounts[account()].isReadOnly);
+export const isSupport = () => Boolean(session?.accounts[account()]?.isReadOnly);
 
 /** @typedef {{id: string, name: string, isTeam: boolean, maySendAs: boolean}} SharedAccount */
 
@@ -82,15 +85,20 @@ export async function refreshSession() {
 export async function connect(told) {
   if (told) {
     session = told;
+    isLoggedIn = true;
     return true;
   }
   const response = await reach('/.well-known/jmap');
   if (!response.ok && response.status !== 401) {
     throw new Unreachable(`${response.status}`);
   }
-  session = response.ok ? await response.json() : null;
-  return Boolean(session);
+  session = response.ok ? await response.json() : session;
+  isLoggedIn = response.ok;
+  return isLoggedIn;
 }
+
+/** A Web Lock, held while a request replaces the login cookie. Until that ends, no tab can tell whether the user is logged in. */
+export const LOGIN_LOCK = 'staffetta-login';
 
 /** How many requests are on their way, and who waits until the server takes one more (RFC 8620 2, maxConcurrentRequests). */
 let running = 0;
@@ -152,7 +160,7 @@ const isWaitingForIndex = (/** @type {any} */ result) => result instanceof Refus
 
 /** As `ask`, but does not wait for the index. @returns {Promise<any[]>} */
 export async function askOnce(/** @type {[string, object][]} */ calls) {
-  if (!session) {
+  if (!isLoggedIn) {
     throw new Refused('401');
   }
   const {response, answer} = await post(JSON.stringify({
@@ -253,7 +261,7 @@ const uploads = new Set();
 
 /** @returns {Promise<{blobId: string, type: string, size: number}>} */
 function postFile(/** @type {Blob} */ file, /** @type {(part: number) => void} */ progress) {
-  if (!session) {
+  if (!isLoggedIn) {
     return Promise.reject(new Refused('401'));
   }
   return new Promise((resolve, reject) => {
@@ -300,11 +308,13 @@ export function listen(changed, look) {
   };
   mine.addEventListener('error', () => {
     checkConnection();
+    // The server closes the stream when the login ends.
+    fetch('/.well-known/jmap').then(({status}) => status === 401 && dispatchEvent(new Event('shut-out')), () => {});
     if (mine.readyState === EventSource.CLOSED) {
-      setTimeout(() => source === mine && listenAgain(), PAUSE);
+      setTimeout(() => source === mine && isLoggedIn && listenAgain(), PAUSE);
     }
   });
   // A page in the back/forward cache would keep its connection, and HTTP/1.1 has only six per host.
   window.onpagehide = () => mine.close();
-  window.onpageshow = ({persisted}) => persisted && session && listenAgain();
+  window.onpageshow = ({persisted}) => persisted && isLoggedIn && listenAgain();
 }

@@ -5,6 +5,7 @@ import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
 import {clean, nameOf, named, wayOf} from './addresses.js';
 import * as folders from './folders.js';
+import {copiesOf} from './filter.js';
 import {isSupport} from './jmap.js';
 import {foldersIn, labelOf, nameOf as folderName, ownerOf} from './mailboxes.js';
 import {ensure} from './mails.js';
@@ -12,6 +13,7 @@ import {STARRED, folderLink, go, here, searchLink, threadLink} from './place.js'
 import {KNOWN} from './query.js';
 import {isOffline} from './reach.js';
 import {resume} from './reply.js';
+import {isLimitedTo, scopeHere} from './scope.js';
 import {extendTo, selectAll, selectNone, selectedRows, toggle} from './selection.js';
 import {isReadOnly, mayFileAs, mayHere} from './sharing/rights.js';
 import {askWhenToReturn, maySnooze, snoozeOf} from './snooze.js';
@@ -54,7 +56,10 @@ function scrolled(/** @type {Event} */ event) {
 function search(/** @type {SubmitEvent} */ event) {
   event.preventDefault();
   const text = String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')).trim();
-  const {accountId} = here();
+  const {accountId, sought} = here();
+  if (text === sought) {
+    dispatchEvent(new Event('changed'));
+  }
   go(text ? searchLink(text) : folderLink(foldersIn(accountId)[0].id, accountId));
 }
 
@@ -68,16 +73,26 @@ export function listView(/** @type {any} */ {list, chosen, listTrouble}) {
     <header>
       <form class="search" role="search" @submit=${search}>
         <button type="button" class="plain only-icon menu" aria-label=${t('folders')} @click=${() => change({isMenuOpen: true})}>${icon('menu')}</button>
-        <label class="field grow">${icon('search')}<input type="search" name="text" dir="auto" aria-label=${searchLabel} placeholder=${searchLabel} .value=${sought === STARRED ? '' : sought} list="known" spellcheck="false"></label>
+        <label class="field grow">${icon('search')}<input type="search" name="text" dir="auto" aria-label=${searchLabel} placeholder=${searchLabel} .value=${sought} list="known" autocomplete="off" spellcheck="false"></label>
         <datalist id="known">${KNOWN.map((word) => html`<option value=${word}></option>`)}</datalist>
       </form>
       ${chosen.size ? chosenView(chosen, list.total) : titleView(mailbox, sought, list)}
       ${owner ? html`<p class="owner small soft">${icon('people')}<bdi class="cut">${owner}</bdi>${isReadOnly() ? html`<span class="pill">${t('readOnly')}</span>` : ''}</p>` : ''}
+      ${skippedView(sought)}
     </header>
     ${listTrouble ? html`<p class="wrong pad" role="alert">${listTrouble}</p>` : ''}
-    ${list.total !== 0 ? rowsView(list, thread, chosen) : isOffline() ? html`<p class="empty">${t('nothingOffline')}</p>` : emptyView(mailbox, sought)}
+    ${listTrouble && list.total < 0 ? '' : list.total !== 0 ? rowsView(list, thread, chosen) : isOffline() ? html`<p class="empty">${t('nothingOffline')}</p>` : emptyView(mailbox, sought)}
   </section>`;
 }
+
+/** Offers to search Trash and Junk too, if the search has left them out. */
+const skippedView = (/** @type {string} */ sought) => (sought !== STARRED && scopeHere().filter.conditions?.some((each) => each.inMailboxOtherThan)
+  ? html`<p class="skipped small"><button class="link" @click=${() => go(searchLink(`in:anywhere ${sought}`))}>${t('searchAnywhere')}</button></p>`
+  : '');
+
+/** The names of the folders that messages are in. */
+export const folderLabels = (/** @type {string} */ accountId, /** @type {string[]} */ ids) => foldersIn(accountId).filter(({id}) => ids.includes(id))
+  .map((folder) => html`<span class="pill folder ${folder.role === 'junk' ? 'bad' : ''}" title=${labelOf(folder)}><bdi class="cut">${folderName(folder)}</bdi></span>`);
 
 const titleView = (/** @type {any} */ mailbox, /** @type {string} */ sought, /** @type {any} */ list) => html`<div class="title">
   ${list.total > 0 ? selectAllView('false', t('selectAll'), selectAll) : ''}
@@ -102,15 +117,15 @@ const chosenView = (/** @type {Map<string, Row>} */ chosen, /** @type {number} *
 
 /** What can be done with conversations, chosen or read. */
 export const toolsView = (/** @type {() => Row[] | Promise<Row[]>} */ rows) => {
-  const isJunk = here().folder === actions.folderHere('junk')?.id;
+  const isJunk = isLimitedTo('junk');
   const on = (/** @type {(rows: Row[]) => unknown} */ action) => async () => action(await rows());
   return html`
     ${mayFileAs('archive') ? iconButton('archive', `${t('toArchive')} (e)`, on(actions.archive)) : ''}
-    ${mayFileAs(isJunk ? 'inbox' : 'junk') ? iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, on(actions.junk)) : ''}
     ${mayHere('mayRemoveItems') ? html`${iconButton('trash', `${t('delete')} (#)`, on(actions.remove))}${iconButton('move', `${t('move')} (v)`, on(askWhere))}` : ''}
     ${maySnooze() ? iconButton('snoozed', `${t('snooze')} (b)`, on(askWhenToReturn)) : ''}
     ${state.shared.length ? iconButton('copy', `${t('copy')} (V)`, on((chosen) => askWhere(chosen, true))) : ''}
-    ${mayHere('maySetSeen') ? iconButton('read', `${t('toggleSeen')} (m)`, on(actions.toggleSeen)) : ''}`;
+    ${mayHere('maySetSeen') ? iconButton('read', `${t('toggleSeen')} (m)`, on(actions.toggleSeen)) : ''}
+    ${mayFileAs(isJunk ? 'inbox' : 'junk') ? iconButton(isJunk ? 'check' : 'junk', `${isJunk ? t('notJunk') : t('isJunk')} (!)`, on(actions.junk)) : ''}`;
 };
 
 /** Asks for a folder to move or copy to; those of the open account come first. */
@@ -173,7 +188,8 @@ function rowView(/** @type {Row | undefined} */ row, /** @type {number} */ place
       <span class="who cut">${named(people) || t('nobody')}${mails.length > 1 ? html` <span class="number">${mails.length}</span>` : ''}</span>
       <time class="soft small" datetime=${mail.receivedAt}>${briefTime(mail.receivedAt)}</time>
       <span class="second">${answeredView(mails.findLast((each) => !each.keywords.$draft && !each.mailboxIds[actions.folderHere('sent')?.id]) ?? mail)}<span class="subject grow cut" dir=${wayOf(clean(mail.subject))}>${clean(mail.subject) || t('noSubject')}</span>${mails.some((each) => each.keywords.$flagged) ? html`<span class="star">${icon('star')}</span>` : ''}${mails.some(scheduleOf) ? html`<span class="pill good">${icon('clock')}${t('scheduled')}</span>` : ''}${snoozeView(mail)}${mail.hasAttachment ? icon('attach') : ''}</span>
-      <span class="preview cut soft" dir="auto">${row.snippet ? snippetView(row.snippet) : clean(mail.preview)}</span>
+      <span class="third"><span class="preview grow cut soft" dir="auto">${row.snippet ? snippetView(row.snippet) : clean(mail.preview)}</span>
+        ${here().sought ? folderLabels(row.scope.accountId, [...new Set(mails.flatMap((each) => copiesOf(each, row.scope.filter)))]) : ''}</span>
     </a>
     <button class="avatar" role="checkbox" aria-checked=${chosen.has(row.id)} aria-label=${t('choose')} .style=${hueOf(people[0])}
       @click=${select}>${chosen.has(row.id) ? icon('check') : letterOf(people[0])}</button></li>`;
@@ -208,8 +224,7 @@ function who(/** @type {Row} */ {mail, mails}) {
   if (folder && own.includes(folder)) {
     return mail.to ?? [];
   }
-  const all = mails.flatMap((/** @type {any} */ each) => each.from ?? []);
-  return all.filter((/** @type {any} */ one, /** @type {number} */ index) => all.findIndex((/** @type {any} */ other) => other.email === one.email) === index);
+  return [...Map.groupBy(mails.flatMap((each) => each.from ?? []), ({email}) => email).values()].map(([first]) => first);
 }
 
 /** A person's colour and letter. */

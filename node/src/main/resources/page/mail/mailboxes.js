@@ -72,9 +72,9 @@ export const labelOf = (/** @type {Mailbox} */ folder) => [ownerOf(folder.accoun
 
 /** The ids of the folders that a search means by `in:`: by path or role, else by their own name. @returns {string[]} */
 export function foldersNamed(/** @type {string} */ text, /** @type {string} */ accountId) {
-  const wanted = text.toLowerCase();
+  const {compare} = new Intl.Collator('en', {sensitivity: 'accent'});
   const having = (/** @type {(folder: Mailbox) => (string | null)[]} */ names) =>
-    foldersIn(accountId).filter((/** @type {Mailbox} */ each) => names(each).some((name) => name?.toLowerCase() === wanted)).map((/** @type {Mailbox} */ each) => each.id);
+    foldersIn(accountId).filter((/** @type {Mailbox} */ each) => names(each).some((name) => name && !compare(name, text))).map((/** @type {Mailbox} */ each) => each.id);
   const exact = having((each) => [pathOf(each), wholeName(each), each.role, each.role === 'junk' ? 'spam' : null]);
   return exact.length ? exact : having((each) => [each.name]);
 }

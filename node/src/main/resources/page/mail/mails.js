@@ -1,9 +1,10 @@
 import {change, state} from '../parts/state.js';
 import {BODY, LONGEST_BODY, PROPERTIES, wholeMailCalls} from './email-properties.js';
-import {account, ask, batchSize, batches, browse, call, from} from './jmap.js';
-import {folderOf, foldersNamed} from './mailboxes.js';
+import {copiesOf} from './filter.js';
+import {account, allOf, ask, batchSize, batches, browse, call, from} from './jmap.js';
+import {folderOf} from './mailboxes.js';
 import {here} from './place.js';
-import {filterOf} from './query.js';
+import {discardFolders, matchesAmong, scopeHere} from './scope.js';
 
 /**
  * @typedef {object} Mail as RFC 8621 4.1 has it, what of it is asked for
@@ -20,7 +21,12 @@ import {filterOf} from './query.js';
  * @property {boolean} hasAttachment
  * @property {Record<string, {value: string, isTruncated: boolean}>=} bodyValues there when the letter itself was loaded
  *
- * @typedef {{id: string, mail: Mail, mails: Mail[], snippet?: string | null}} Row a conversation: its id, the mail that the list has it for, and all of its mails
+ * @typedef {object} Row a conversation in a list
+ * @property {string} id
+ * @property {import('./scope.js').Scope} scope of the list
+ * @property {Mail} mail the one that the list has it for
+ * @property {Mail[]} mails those of its messages that are in the scope: the row shows these, and an action takes these
+ * @property {string | null=} snippet
  *
  * @typedef {object} List
  * @property {string} key folder or search
@@ -124,57 +130,82 @@ export async function refreshList(/** @type {number} */ first, /** @type {number
 
 /** The query of the open folder or search. */
 function listQuery() {
-  const {accountId, sought, folder} = here();
+  const {accountId, folder} = here();
   // Only while it matters: the server is much faster at sorting by date alone.
   const wokenFirst = state.hasWoken && accountId === account() && folder === folderOf('inbox')?.id ? [{property: 'hasKeyword', keyword: '$new', isAscending: false}] : [];
-  return {accountId, filter: sought ? filterOf(sought, (name) => foldersNamed(name, accountId)) : {inMailbox: folder}, sort: [...wokenFirst, {property: 'receivedAt', isAscending: false}], collapseThreads: true};
+  return {accountId, filter: scopeHere().filter, sort: [...wokenFirst, {property: 'receivedAt', isAscending: false}], collapseThreads: true};
 }
 
 /**
- * Loads a range of the list, however long, with only the properties that actions need.
- * @param {number} first
- * @param {number} last inclusive
+ * Loads a part of the list, however long, with only the properties that actions need. It goes by rows and not by places, which
+ * shift when mail arrives.
+ * @param {number} count
+ * @param {Row=} first else it begins at the top
  * @returns {Promise<Row[]>}
  */
-export async function loadRows(first, last) {
-  const query = listQuery();
-  const {accountId} = query;
+export async function loadRows(count, first) {
+  const [scope, query] = [scopeHere(), listQuery()];
+  const {accountId} = scope;
   /** @type {Row[]} */
   const rows = [];
-  for (let position = first; position <= last;) {
+  for (let hasMore = true; hasMore && rows.length < count;) {
+    const limit = Math.min(batchSize(), count - rows.length);
     const [{ids}, mails, threads] = await call(
-      ['Email/query', {...query, position, limit: Math.min(batchSize(), last - position + 1)}],
+      ['Email/query', {...query, anchor: (rows.at(-1) ?? first)?.mail.id, anchorOffset: rows.length ? 1 : 0, limit}],
       ['Email/get', {accountId, '#ids': from(0, 'Email/query', '/ids'), properties: OF_OTHERS}],
       ['Thread/get', {accountId, '#ids': from(1, 'Email/get', '/list/*/threadId')}],
     );
-    if (!ids.length) {
-      break;
-    }
-    /** @type {Map<string, Mail>} */
-    const byId = new Map(mails.list.map((/** @type {Mail} */ mail) => [mail.id, remember(accountId, mail)]));
-    /** @type {Map<string, string[]>} */
-    const ofThread = new Map(threads.list.map((/** @type {any} */ thread) => [thread.id, thread.emailIds]));
-    const listed = [...byId.values()];
-    for (const batch of batches([...ofThread.values()].flat().filter((id) => !byId.has(id)))) {
-      const [{list}] = await call(['Email/get', {accountId, ids: batch, properties: OF_OTHERS}]);
-      list.forEach((/** @type {Mail} */ mail) => byId.set(mail.id, remember(accountId, mail)));
-    }
-    rows.push(...listed.map((mail) => ({id: mail.threadId, mail, mails: (ofThread.get(mail.threadId) ?? [mail.id]).flatMap((id) => byId.get(id) ?? [])})));
-    position += ids.length;
+    rows.push(...(await rowsFor(scope, ids, threads.list, mails.list, ask)).flatMap((row) => row ?? []));
+    hasMore = ids.length === limit;
   }
   return rows;
+}
+
+/**
+ * Loads the rest of some conversations: a server gives only so many messages at once.
+ * @param {string} accountId
+ * @param {{emailIds: string[]}[]} threads
+ * @param {Mail[]} loaded
+ * @param {string[]} properties
+ * @param {typeof browse} send
+ * @returns {Promise<Map<string, Mail>>} all their messages by id
+ */
+async function completed(accountId, threads, loaded, properties, send) {
+  const loadedIds = new Set(loaded.map(({id}) => id));
+  const missing = batches(threads.flatMap((thread) => thread.emailIds).filter((id) => !loadedIds.has(id)));
+  const rest = await Promise.all(missing.map(async (ids) => allOf(await send(['Email/get', {accountId, ids, properties}]))[0].list));
+  return new Map([...loaded, ...rest.flat()].map((mail) => [mail.id, remember(accountId, mail)]));
+}
+
+/**
+ * @param {import('./scope.js').Scope} scope
+ * @param {string[]} listed what a query has found
+ * @param {{id: string, emailIds: string[]}[]} threads
+ * @param {Mail[]} loaded
+ * @param {typeof browse} send
+ * @returns {Promise<(Row | undefined)[]>} none for a message that has just gone
+ */
+async function rowsFor(scope, listed, threads, loaded, send) {
+  const byId = await completed(scope.accountId, threads, loaded, OF_OTHERS, send);
+  const matches = await matchesAmong(scope, [...byId.values()], listed, send);
+  const ofThread = new Map(threads.map(({id, emailIds}) => [id, emailIds.filter((each) => matches.has(each)).flatMap((each) => byId.get(each) ?? [])]));
+  return listed.map((id) => byId.get(id)).map((mail) => mail && {id: mail.threadId, scope, mail, mails: ofThread.get(mail.threadId) ?? [mail]});
 }
 
 /** A page of the list: conversations, newest first, each with its mails. */
 async function load(/** @type {number} */ page, limit = PAGE) {
   const {key} = state.list;
-  const {accountId} = here();
+  const scope = scopeHere();
+  const {accountId} = scope;
   const mine = `${key} ${page}`;
   if (asked.has(mine)) {
     return;
   }
   asked.add(mine);
   try {
+    if (scope.problem) {
+      throw new Error(scope.problem);
+    }
     const query = listQuery();
     /** @type {[string, object][]} */
     const ofSearch = here().sought ? [['SearchSnippet/get', {accountId, filter: query.filter, '#emailIds': from(0, 'Email/query', '/ids')}]] : [];
@@ -185,12 +216,11 @@ async function load(/** @type {number} */ page, limit = PAGE) {
       ['Email/get', {accountId, '#ids': from(2, 'Thread/get', '/list/*/emailIds'), properties: OF_OTHERS}],
       ...ofSearch,
     );
-    if (found instanceof Error || mails instanceof Error) {
-      throw found instanceof Error ? found : mails;
-    }
+    allOf([found, mails, threads]);
+    const rows = await rowsFor(scope, found.ids, threads.list, [...others.list ?? [], ...mails.list], browse);
     if (state.list?.key === key && key === keyOf()) {
       standing = mails.state;
-      place(page * PAGE, found, mails.list, threads.list ?? [], others.list ?? [], snippets?.list ?? []);
+      place(page * PAGE, found.total, rows, snippets?.list ?? []);
     }
   } catch (refusal) {
     if (key === keyOf()) {
@@ -210,21 +240,11 @@ export async function isBehind() {
   return now !== standing;
 }
 
-/** Very long conversations may be more than a server tells at once: then a row has its own mail only. */
-function place(/** @type {number} */ first, /** @type {any} */ found, /** @type {Mail[]} */ mails, /** @type {any[]} */ threads, /** @type {Mail[]} */ others, /** @type {{emailId: string, preview: string | null}[]} */ snippets) {
-  const {accountId} = here();
-  const byId = new Map([...others, ...mails].map((mail) => [mail.id, remember(accountId, mail)]));
-  const ofThread = new Map(threads.map((thread) => [thread.id, thread.emailIds]));
+function place(/** @type {number} */ first, /** @type {number} */ total, /** @type {(Row | undefined)[]} */ loaded, /** @type {{emailId: string, preview: string | null}[]} */ snippets) {
   const rows = state.list.rows.slice();
-  rows.length = Math.max(0, found.total);
-  found.ids.forEach((/** @type {string} */ id, /** @type {number} */ index) => {
-    const mail = byId.get(id);
-    if (mail) {
-      const all = (ofThread.get(mail.threadId) ?? [id]).flatMap((/** @type {string} */ each) => byId.get(each) ?? []);
-      rows[first + index] = {id: mail.threadId, mail, mails: all.length ? all : [mail], snippet: snippets.find((each) => each.emailId === id)?.preview};
-    }
-  });
-  change({list: {...state.list, total: found.total, rows}, listTrouble: ''});
+  rows.length = total;
+  loaded.forEach((row, index) => (rows[first + index] = row && {...row, snippet: snippets.find((each) => each.emailId === row.mail.id)?.preview}));
+  change({list: {...state.list, total, rows}, listTrouble: ''});
 }
 
 /** Loads all that is read of mails. @returns {Promise<any[]>} */
@@ -288,10 +308,14 @@ async function describeParts(/** @type {any[]} */ mails, /** @type {string} */ a
 /** How many letters are loaded at a time. */
 const AT_ONCE = 20;
 
-/** The conversation that the reader is at; of its letters those are open that he has not read, and the last. */
+/** More unread messages of a conversation stay closed, and unread. */
+const MAX_OPENED = 50;
+
+/** Loads the conversation that the reader is at. What it has in Trash and Junk is left out, unless the list means it. */
 export async function openThread(isRefresh = false) {
   const {accountId, thread} = here();
-  const isOpen = () => state.thread?.id === thread && state.thread.accountId === accountId;
+  const [key, scope] = [keyOf(), scopeHere()];
+  const isOpen = () => state.thread?.id === thread && state.thread.key === key;
   if (!thread || (isOpen() && !isRefresh)) {
     if (!thread && state.thread) {
       change({thread: null});
@@ -299,20 +323,28 @@ export async function openThread(isRefresh = false) {
     return;
   }
   if (!isOpen()) {
-    change({thread: {id: thread, accountId, mails: [], opened: new Set()}, cursor: thread});
+    change({thread: {id: thread, key, accountId, scope, mails: [], meant: new Set(), opened: new Set()}, cursor: thread});
   }
-  const [, found] = await browse(
+  const [threads, found] = await browse(
     ['Thread/get', {accountId, ids: [thread]}],
     ['Email/get', {accountId, '#ids': from(0, 'Thread/get', '/list/*/emailIds'), properties: PROPERTIES}],
   );
+  const all = [...(await completed(accountId, allOf([threads])[0].list, found.list ?? [], PROPERTIES, browse)).values()];
+  const meant = await matchesAmong(scope, all);
   if (!isOpen()) {
     return;
   }
+  // A hit of "is:unread" is still meant when it has been read.
+  all.filter((mail) => state.thread.meant.has(mail.id) && copiesOf(mail, scope.filter).length).forEach(({id}) => meant.add(id));
+  const discarding = discardFolders(accountId);
+  const isKept = (/** @type {Mail} */ mail) => Object.keys(mail.mailboxIds).some((id) => !discarding.includes(id));
+  const mails = all.filter((mail) => meant.has(mail.id) || isKept(mail)).sort((a, b) => a.receivedAt.localeCompare(b.receivedAt));
+  // In a search, Trash and Junk, the other messages are only context.
+  const isNarrow = meant.size && (here().sought || discarding.includes(here().folder));
+  const letters = mails.filter((mail) => !mail.keywords.$draft && (!isNarrow || meant.has(mail.id)));
   const before = new Set(state.thread.mails.map((/** @type {Mail} */ mail) => mail.id));
-  const mails = (found.list ?? []).map((/** @type {Mail} */ mail) => remember(accountId, mail)).sort((/** @type {Mail} */ a, /** @type {Mail} */ b) => a.receivedAt.localeCompare(b.receivedAt));
-  const letters = mails.filter((/** @type {Mail} */ mail) => !mail.keywords.$draft);
-  const fresh = letters.filter((/** @type {Mail} */ mail, /** @type {number} */ index) => !before.has(mail.id) && (!mail.keywords.$seen || index === letters.length - 1));
-  change({thread: {id: thread, accountId, mails, isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map((/** @type {Mail} */ mail) => mail.id)])}});
+  const fresh = letters.filter((mail, index) => !before.has(mail.id) && (!mail.keywords.$seen || index === letters.length - 1)).slice(-MAX_OPENED);
+  change({thread: {...state.thread, mails, meant, isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map(({id}) => id)])}});
   await readOpened();
 }
 

@@ -7,7 +7,7 @@ import {change, show, state} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
 import {loadAccountStatus} from './account-status.js';
 import {resumeUploads} from './attach.js';
-import {abandonDrafts, saveAll} from './autosave.js';
+import {abandonDrafts, checkOpenDraft, saveAll} from './autosave.js';
 import {checkCalendars} from './calendar-watch.js';
 import {conversationView, sawThread, scrollToUnread} from './conversation.js';
 import {PENDING_LOGOUT} from './device-data.js';
@@ -18,14 +18,14 @@ import {moveToNode, takeCarriedDrafts} from './failover.js';
 import {followFocus} from './focus.js';
 import {foldersView} from './folders.js';
 import {loadIdentities} from './identities.js';
-import {account, connect, isSupport, listen, userName} from './jmap.js';
+import {LOGIN_LOCK, account, connect, isSupport, listen, userName} from './jmap.js';
 import {pressed} from './keys.js';
 import {trustedSenders, writeTo} from './letter.js';
 import {listView, rowsPerScreen, seen} from './list.js';
 import {completeLogout, forgetLogout} from './logout.js';
 import {folderOf, loadFolders} from './mailboxes.js';
 import {UNKNOWN, ensure, isBehind, openList, openThread, refreshList} from './mails.js';
-import {folderLink, go, here} from './place.js';
+import {folderLink, go, here, hideSearchWords} from './place.js';
 import {preparePrinting} from './print.js';
 import {checkConnection, isOffline, markUnreachable} from './reach.js';
 import {prepare} from './sanitize.js';
@@ -42,7 +42,7 @@ change({
   isIn: null, isBusy: false, wantsCode: false, doorTrouble: '', question: null, notice: null, isAlone: false,
   folders: [], shared: [], teamIdentities: [], list: null, first: 0, chosen: new Map(), cursor: '', thread: null, listTrouble: '', isMenuOpen: false, isHelpOpen: false, isWide: false,
   letter: null, letterTrouble: '', identities: [], scheduled: [], writtenTo: '', offered: 0,
-  sheet: null, picturesIn: new Set(), picturesOf: new Set(), hasNotices: false,
+  sheet: null, picturesIn: new Set(), picturesOf: new Set(), hasNotices: false, jobs: 0,
 });
 
 const WORDS = () => ({cancel: t('cancel'), copy: t('copy'), copied: t('copied'), show: t('showPassword')});
@@ -63,7 +63,7 @@ function view(/** @type {any} */ all) {
         ${composer?.composeView(all)}
       </div>
       <button class="first float" aria-label=${t('write')} ?hidden=${Boolean(all.letter || thread || isSettings || section || isSupport())} @click=${() => write()}>${icon('write')}</button>`;
-  return html`${supportBannerView()}${all.forwardingViews?.bannerView()}${statusView()}${all.isIn ? all.remindersView?.() : ''}<div class="stage">${room}</div>${all.isHelpOpen ? helpView() : ''}${all.sheet?.() ?? ''}${dialogView(WORDS())}${noticeView(all.notice)}`;
+  return html`${supportBannerView()}${all.forwardingViews?.bannerView()}${statusView()}${all.isIn ? all.remindersView?.() : ''}<div class="stage">${room}</div>${all.isHelpOpen ? helpView() : ''}${all.sheet?.() ?? ''}${dialogView(WORDS())}${noticeView(all.notice)}${all.jobs ? html`<i hidden data-unsaved></i>` : ''}`;
 }
 
 const unreachableView = () => html`<div class="stage"><main class="door"><form>
@@ -118,6 +118,7 @@ async function arrive() {
     return;
   }
   takeMailtoLink();
+  hideSearchWords();
   const {folder, sought, isSettings, section} = here();
   change({isMenuOpen: false});
   if (isSettings || section) {
@@ -175,7 +176,7 @@ async function shutOut() {
   if (state.isIn && !isDoubted) {
     isDoubted = true;
     const wasSupport = isSupport();
-    const isIn = await connect().catch(() => true);
+    const isIn = await navigator.locks.request(LOGIN_LOCK, () => connect()).catch(() => true);
     isDoubted = false;
     if (isIn) {
       reloadForAnotherUser() || app?.changed(false);
@@ -185,7 +186,7 @@ async function shutOut() {
     if (wasSupport) {
       restart();
     }
-    change({isIn: false, folders: [], list: null, thread: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: `${t('logInAgain')} ${whereKept()}`});
+    change({isIn: false, folders: [], list: null, thread: null, notice: null, question: null, sheet: null, wantsCode: false, isPhoneLost: false, doorTrouble: `${t('logInAgain')} ${whereKept()}`});
   }
 }
 
@@ -264,8 +265,8 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   if (!folder && !sought && !isSettings && !section) {
     inbox ? go(folderLink(inbox), false) : await folders;
   }
-  if (sought) {
-    // The search may name folders.
+  if (sought || here().thread) {
+    // The search may name folders, and a conversation leaves some out.
     await folders;
   }
   change({isIn: true});
@@ -333,6 +334,7 @@ async function refresh() {
       return;
     }
     await Promise.all([...shown, openSection()?.refresh(), loadShared(), loadScheduled().catch(() => {})]);
+    checkOpenDraft();
     loadSnoozes().catch(() => {});
     loadAccountStatus();
   } finally {
@@ -344,11 +346,13 @@ async function refresh() {
   }
 }
 
-/** Offline, this tab would not learn from the server that another one has logged out. */
+/** Another tab has logged out. Offline, the page could not be loaded again. */
 function leaveWithOtherTab() {
   if (state.isAlone) {
     abandonDrafts();
     change({isIn: null, offlineMail: null, list: null, thread: null});
+  } else if (state.isIn) {
+    startAfresh();
   }
 }
 
@@ -362,7 +366,7 @@ measure();
 preparePrinting();
 document.querySelector('.stalled')?.remove();
 show((all) => {
-  const unread = folderOf('inbox')?.unreadThreads;
+  const unread = folderOf('inbox')?.unreadEmails;
   document.title = `${unread ? `(${unread}) ` : ''}${t(here().section || 'inbox')}${all.brand?.name ? ` – ${all.brand.name}` : ''}`;
   followFocus();
   return view(all);

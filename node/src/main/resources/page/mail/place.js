@@ -1,5 +1,6 @@
 import {decoded} from '../parts/text.js';
 import {account} from './jmap.js';
+import {keyOfSearch, searchOf} from './searches.js';
 
 // Where the reader is: it stands in the address, so that going back works, and a page that moves to another node stays there.
 
@@ -23,7 +24,7 @@ export function here() {
   return {
     accountId: shared || account(),
     folder: kind === 'in' ? what : '',
-    sought: kind === 'search' ? what : '',
+    sought: kind === 'search' ? what : kind === 'found' ? searchOf(what) : '',
     thread: section ? '' : thread,
     section,
     path: parts.slice(1),
@@ -36,18 +37,25 @@ const part = encodeURIComponent;
 const root = (/** @type {string} */ accountId) => (accountId === account() ? '#' : `#/shared/${part(accountId)}`);
 
 export const folderLink = (/** @type {string} */ id, accountId = account()) => `${root(accountId)}/in/${part(id)}`;
-export const searchLink = (/** @type {string} */ text) => `${root(here().accountId)}/search/${part(text)}`;
+export const searchLink = (/** @type {string} */ text) => `${root(here().accountId)}/found/${keyOfSearch(text)}`;
 export const settingsLink = '#/settings';
 
 /** The search behind the Starred view. */
-export const STARRED = 'is:starred -in:trash -in:junk';
+export const STARRED = 'is:starred';
 export const starredLink = `#/search/${part(STARRED)}`;
 
 /** The list that is seen, with a conversation of it or none. */
 export function threadLink(/** @type {string} */ thread) {
-  const {accountId, folder, sought} = here();
-  const list = sought ? searchLink(sought) : folderLink(folder, accountId);
+  const list = location.hash.split('/').slice(0, location.hash.startsWith('#/shared/') ? 5 : 3).join('/');
   return thread ? `${list}/${part(thread)}` : list;
+}
+
+/** A link may spell out a search. Its words then leave the browser's history. */
+export function hideSearchWords() {
+  const {sought, thread} = here();
+  if (sought && sought !== STARRED) {
+    history.replaceState(null, '', `${searchLink(sought)}${thread && `/${part(thread)}`}`);
+  }
 }
 
 /** Goes there; what is passed over is no step to go back to. */

@@ -7,7 +7,7 @@ import {t} from './texts.js';
 /** @typedef {import('./mails.js').Row} Row */
 
 /** Where a range begins: the row that was last clicked without Shift. */
-let anchor = {key: '', id: '', place: 0};
+let anchor = {key: '', row: /** @type {Row | undefined} */ (undefined), place: 0};
 
 /** The range that is being loaded. */
 let loading = Promise.resolve();
@@ -22,7 +22,7 @@ export const placeOf = (/** @type {string} */ id) => state.list.rows.findIndex((
 export function toggle(/** @type {Row} */ row) {
   const chosen = new Map(state.chosen);
   chosen.delete(row.id) || chosen.set(row.id, row);
-  anchor = {key: state.list.key, id: row.id, place: placeOf(row.id)};
+  anchor = {key: state.list.key, row, place: placeOf(row.id)};
   change({chosen, cursor: row.id});
 }
 
@@ -30,11 +30,11 @@ export function toggle(/** @type {Row} */ row) {
 export function extendTo(/** @type {Row} */ row) {
   const end = placeOf(row.id);
   const hasAnchor = state.chosen.size && anchor.key === state.list.key;
-  const starts = hasAnchor ? [placeOf(anchor.id), anchor.place] : [placeOf(state.cursor)];
-  const start = starts.find((place) => place >= 0) ?? end;
-  anchor = {key: state.list.key, id: row.id, place: end};
+  const from = (hasAnchor ? anchor.row : state.list.rows[placeOf(state.cursor)]) ?? row;
+  const start = placeOf(from.id) < 0 ? anchor.place : placeOf(from.id);
+  anchor = {key: state.list.key, row, place: end};
   change({cursor: row.id});
-  selectRange(Math.min(start, end), Math.max(start, end));
+  start < end ? selectRange(start, end, [from, row]) : selectRange(end, start, [row, from]);
 }
 
 export const selectAll = () => selectRange(0, state.list.total - 1);
@@ -54,8 +54,9 @@ export async function selectedRows() {
 /**
  * @param {number} first
  * @param {number} last inclusive
+ * @param {[Row, Row]=} ends the rows that the user has seen at these places; without them, it is the whole list
  */
-function selectRange(first, last) {
+function selectRange(first, last, ends) {
   const add = (/** @type {Row[]} */ rows) => change({chosen: new Map([...state.chosen, ...rows.map((row) => [row.id, row])])});
   /** @type {Row[]} */
   const known = state.list.rows.slice(first, last + 1).filter(Boolean);
@@ -63,13 +64,16 @@ function selectRange(first, last) {
   if (known.length <= last - first) {
     const [key, begun, knownIds] = [state.list.key, generation, new Set(known.map((row) => row.id))];
     const isCurrent = () => state.list?.key === key && generation === begun;
-    const loaded = loadRows(first, last).then((rows) => {
+    const loaded = loadRows(ends ? last - first + 1 : Infinity, ends?.[0]).then((rows) => {
+      if (ends && rows.at(-1)?.id !== ends[1].id) {
+        throw new Error(t('listChanged'));
+      }
       if (isCurrent()) {
         add(rows.filter((row) => !knownIds.has(row.id)));
       }
-    }, (refusal) => {
+    }).catch((refusal) => {
       selectNone();
-      notify(t('notDone', refusal.message));
+      notify(t('notDone', refusal.type === 'anchorNotFound' ? t('listChanged') : refusal.message));
     });
     loading = Promise.all([loading, loaded]).then(() => {});
   }

@@ -20,6 +20,7 @@ import {longTime, t} from './texts.js';
  * @property {Letter} letter
  * @property {string=} sendAt
  * @property {{HOLDFOR: string} | {HOLDUNTIL: string} | null} hold
+ * @property {number} startedAt
  * @property {boolean=} isUndone
  * @property {Promise<string>=} submission its id, from the moment that it is requested
  */
@@ -57,14 +58,15 @@ export async function send(sendAt) {
 async function sendConfirmed(/** @type {Letter} */ letter, /** @type {string | undefined} */ sendAt) {
   const held = patience() + UNDO_MARGIN_IN_SECONDS;
   /** @type {Attempt} */
-  const attempt = {letter, sendAt, hold: sendAt ? {HOLDUNTIL: sendAt} : maxDelayInSeconds() >= held ? {HOLDFOR: String(held)} : null};
+  const attempt = {letter, sendAt, startedAt: Date.now(), hold: sendAt ? {HOLDUNTIL: sendAt} : maxDelayInSeconds() >= held ? {HOLDFOR: String(held)} : null};
   latest = attempt;
   letter.isSending = true;
   change({letter: null});
   keep(letter);
   // At once, or the Undo on the screen would still be that of the action before.
-  offerUndo(attempt, t('sending'));
+  const notice = offerUndo(attempt, t('sending'), 'busy');
   await inTurn(letter, () => run(attempt)).catch((failure) => reportFailure(attempt, failure));
+  change(state.notice === notice ? {notice: null} : {});
 }
 
 function obstacleOf(/** @type {Letter} */ letter) {
@@ -109,7 +111,9 @@ async function run(/** @type {Attempt} */ attempt) {
   dropSharedDraft(letter);
   markAnswered(letter, true);
   if (attempt === latest && !attempt.isUndone) {
-    offerUndo(attempt, sendAt ? t('scheduledFor', longTime(sendAt)) : t('sentDone'));
+    // After a long wait, the user may no longer be looking.
+    const isLate = Date.now() - attempt.startedAt > patience() * 1000;
+    offerUndo(attempt, sendAt ? t('scheduledFor', longTime(sendAt)) : t('sentDone'), isLate ? 'lasting' : undefined);
   }
   dispatchEvent(new Event('changed'));
 }
@@ -137,8 +141,8 @@ function refusalOf(/** @type {Error} */ failure) {
   return failure.message.includes(addresses) ? reasonOf(failure) : `${addresses}: ${failure.message}`;
 }
 
-function offerUndo(/** @type {Attempt} */ attempt, /** @type {string} */ text) {
-  attempt.hold ? notify(text, t('undo'), () => undo(attempt)) : notify(text);
+function offerUndo(/** @type {Attempt} */ attempt, /** @type {string} */ text, /** @type {import('../parts/notice.js').Notice['kind']} */ kind) {
+  return attempt.hold ? notify(text, t('undo'), () => undo(attempt), kind) : notify(text, undefined, undefined, kind);
 }
 
 async function undo(/** @type {Attempt} */ attempt) {

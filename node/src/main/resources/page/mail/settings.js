@@ -6,7 +6,7 @@ import {loadTexts as loadSignInTexts} from '../parts/sign-in/texts.js';
 import {change, state} from '../parts/state.js';
 import {logOut} from './door.js';
 import {loadIdentities} from './identities.js';
-import {exportPath, isSupport, userName} from './jmap.js';
+import {LOGIN_LOCK, exportPath, isSupport, userName} from './jmap.js';
 import {trust} from './letter.js';
 import {folderLink, go} from './place.js';
 import {deviceView, languageChanged} from './settings/device.js';
@@ -54,7 +54,9 @@ const changePassword = () => begin({
   button: t('change'),
   fields: [...proofFields(t('oldPassword')), {name: 'next', label: t('newPassword'), type: 'password', complete: 'new-password', hint: t('passwordHint'), least: SHORTEST, after: generatorView}],
   run: async (values) => {
-    await own('PUT password', await prove(values));
+    const body = await prove(values);
+    await navigator.locks.request(LOGIN_LOCK, () => own('PUT password', body));
+    loadSecurity();
     return t('passwordChanged');
   },
 });
@@ -86,7 +88,7 @@ const removeProgram = (/** @type {string} */ name) => begin({
   button: t('remove'),
   isDanger: true,
   run: async () => {
-    await own(`DELETE programs/${encodeURIComponent(name)}`);
+    await own('DELETE programs', {name});
     await loadSettings();
   },
 });

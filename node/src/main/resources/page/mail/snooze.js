@@ -1,7 +1,9 @@
 // Snoozed messages wait in their folder until the server returns them to the inbox, with the keyword $new.
 import {begin} from '../parts/dialog.js';
+import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {mailsHere, moveTo} from './actions.js';
+import {moveInto} from './actions.js';
+import {copiesOf} from './filter.js';
 import {SNOOZE, account, batchSize, batches, call, capability, from, isSupport, set} from './jmap.js';
 import {folderOf, loadFolders} from './mailboxes.js';
 import {here} from './place.js';
@@ -31,9 +33,11 @@ export const snoozeOf = (/** @type {Mail} */ mail) => (mail.accountId === accoun
 
 export function askWhenToReturn(/** @type {Row[]} */ conversations) {
   const rows = conversations
-    .map((row) => ({...row, mails: mailsHere([row]).filter((mail) => here().folder || !excludedFolders().some((id) => mail.mailboxIds[id]))}))
+    .map((row) => ({...row, mails: row.mails.filter((mail) => !copiesOf(mail, row.scope.filter).some((id) => excludedFolders().includes(id)))}))
     .filter((row) => row.mails.length);
-  if (rows.length && maySnooze()) {
+  if (conversations.length && !rows.length && maySnooze()) {
+    notify(t('notSnoozed'));
+  } else if (rows.length && maySnooze()) {
     begin({
       title: t('snooze'),
       text: t('snoozeText'),
@@ -97,8 +101,11 @@ async function snooze(/** @type {Row[]} */ rows, /** @type {Date} */ time) {
     await set('Snooze', {create: Object.fromEntries(batch.map(({id}) => [id, {emailId: id, until}]))});
   }
   const text = t('snoozedUntil', longTime(until));
-  const hasMoved = await moveTo(rows, (await snoozedFolder()).id, text);
-  return hasMoved ? undefined : text;
+  const folder = await snoozedFolder();
+  // Those that are snoozed already have their new time.
+  const moving = rows.map((row) => ({...row, mails: row.mails.filter((mail) => copiesOf(mail, row.scope.filter).some((id) => id !== folder.id))})).filter((row) => row.mails.length);
+  moveInto(moving, folder, {text: () => text});
+  return moving.length ? undefined : text;
 }
 
 /** Another mail client, or an import, may have left a folder of this name without the role. @returns {Promise<Mailbox>} */

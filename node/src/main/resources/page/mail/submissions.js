@@ -25,17 +25,16 @@ export const maxDelayInSeconds = () => capability(SUBMISSION)?.maxDelayedSend ??
  */
 export async function submit(emailId, sender, recipients, hold) {
   const identity = identityOf(sender);
+  return create(emailId, (teamOf(sender) ? identityOf({}) : identity)?.id, {
+    mailFrom: {email: fromOf(sender).email, parameters: hold},
+    rcptTo: [...recipients, ...(identity?.bcc ?? [])].map(({email}) => ({email, parameters: null})),
+  });
+}
+
+/** @returns {Promise<string>} */
+async function create(/** @type {string} */ emailId, /** @type {string | undefined} */ identityId, /** @type {object} */ envelope) {
   const [{created}] = await set('EmailSubmission', {
-    create: {
-      message: {
-        emailId,
-        identityId: (teamOf(sender) ? identityOf({}) : identity)?.id,
-        envelope: {
-          mailFrom: {email: fromOf(sender).email, parameters: hold},
-          rcptTo: [...recipients, ...(identity?.bcc ?? [])].map(({email}) => ({email, parameters: null})),
-        },
-      },
-    },
+    create: {message: {emailId, identityId, envelope}},
     onSuccessUpdateEmail: {'#message': {mailboxIds: {[(await folderFor('sent')).id]: true}, 'keywords/$draft': null}},
   });
   return created.message.id;
@@ -50,10 +49,24 @@ export async function cancel(/** @type {string} */ id) {
   change({scheduled: state.scheduled.filter((/** @type {Submission} */ each) => each.id !== id)});
 }
 
+const isTooLate = (/** @type {Error} */ failure) => failure instanceof Refused && ['cannotUnsend', 'notFound'].includes(failure.type);
+
+/** As cancel(), but answers false if the message has left. */
+export const unschedule = (/** @type {Submission} */ {id}) => cancel(id).then(() => true, (failure) => (isTooLate(failure) ? false : Promise.reject(failure)));
+
+/** Schedules a draft as it was before its submission was cancelled. Answers false if its time has passed, or the server refuses. */
+export async function reschedule(/** @type {Submission} */ {id, sendAt}, /** @type {string} */ emailId) {
+  const [{list: [before]}] = await call(['EmailSubmission/get', {ids: [id], properties: ['identityId', 'envelope']}]);
+  if (!before || Date.parse(sendAt) <= Date.now()) {
+    return false;
+  }
+  const mailFrom = {email: before.envelope.mailFrom.email, parameters: {HOLDUNTIL: sendAt}};
+  return create(emailId, before.identityId, {...before.envelope, mailFrom}).then(() => true, (failure) => (failure instanceof Refused ? false : Promise.reject(failure)));
+}
+
 /** Says why cancel() failed. Unless the message has left, the notice offers to try again. */
 export function reportNotCanceled(/** @type {Error} */ failure, /** @type {() => unknown} */ retry) {
-  const isTooLate = failure instanceof Refused && ['cannotUnsend', 'notFound'].includes(failure.type);
-  isTooLate ? notify(t('tooLate')) : notify(t('notCanceled', reasonOf(failure)), t('retry'), retry);
+  isTooLate(failure) ? notify(t('tooLate')) : notify(t('notCanceled', reasonOf(failure)), t('retry'), retry);
 }
 
 /** Loads the submissions that have not been sent yet. */

@@ -5,7 +5,7 @@ export const escaped = (/** @type {string} */ text) =>
   text.replace(/[&<>"']/g, (one) => `&#${one.charCodeAt(0)};`).replace(/\r\n?|\n/g, '<br>').replace(/ {2}/g, ' &nbsp;');
 
 /** Whether nothing is lost without HTML. */
-export const isPlain = (/** @type {string} */ html) => !/<(?!\/?(?:div|p|br)\b[^>]*>)/i.test(html.replace(/<(div|p|br)\s[^>]*>/gi, '<$1>'));
+export const isPlain = (/** @type {string} */ html) => !/<(?!\/?(?:div|p|br)\b)|<[^>]*\s(?:style="[^"]|align=|dir="rtl)/i.test(html);
 
 const BLOCKS = /^(?:DIV|P|UL|OL|LI|H[1-6]|TABLE|TR|BLOCKQUOTE|PRE|HR|DETAILS|SECTION|ARTICLE|HEADER|FOOTER)$/;
 

@@ -7,7 +7,7 @@ const KEPT = 'staffetta-patience';
 export const patience = () => Number(localStorage.getItem(KEPT)) || 10;
 export const choosePatience = (/** @type {string} */ seconds) => localStorage.setItem(KEPT, seconds);
 
-/** @typedef {{text: string, action?: string, run?: () => void}} Notice */
+/** @typedef {{text: string, action?: string, run?: () => void, kind?: 'lasting' | 'busy'}} Notice */
 
 let end = 0;
 
@@ -16,11 +16,14 @@ let end = 0;
  * @param {string} text
  * @param {string=} action
  * @param {(() => void)=} run
+ * @param {Notice['kind']=} kind a lasting notice stays until it is closed, and a busy one until the next replaces it
  */
-export function notify(text, action, run) {
+export function notify(text, action, run, kind) {
+  const notice = {text, action, run, kind};
   clearTimeout(end);
-  end = setTimeout(() => change({notice: null}), patience() * 1000);
-  change({notice: {text, action, run}});
+  end = kind ? 0 : setTimeout(() => change({notice: null}), patience() * 1000);
+  change({notice});
+  return notice;
 }
 
 /** Does what the notice offers, as its button does. */
@@ -33,9 +36,10 @@ export function takeBack() {
 export const noticeView = (/** @type {Notice | null} */ notice) => html`
   <div role="status" aria-live="polite">
     ${notice
-      ? html`<div class="notice">
+      ? html`<div class="notice" aria-busy=${notice.kind === 'busy'}>
           <span>${notice.text}</span>
           ${notice.action ? html`<button @click=${takeBack}>${notice.action}</button>` : ''}
+          ${notice.kind === 'lasting' ? html`<button @click=${() => change({notice: null})}>OK</button>` : ''}
         </div>`
       : ''}
   </div>`;

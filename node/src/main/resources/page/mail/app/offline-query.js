@@ -1,4 +1,5 @@
 // Answers the JMAP calls of webmail's views from the offline copy.
+import {ON_METADATA, evaluate} from '../filter.js';
 
 /** @typedef {import('./offline-copy.js').Summary} Summary */
 /** @typedef {import('../addresses.js').Address} Address */
@@ -9,13 +10,8 @@ const people = (/** @type {Address[] | null} */ all) => (all ?? []).map(({name, 
 
 /** The conditions of RFC 8621 4.4.1 that a summary can decide. Text is looked for in the preview, not in the whole body. @type {Record<string, (email: Summary, value: any) => unknown>} */
 const CONDITIONS = {
-  inMailbox: (email, id) => email.mailboxIds[id],
-  inMailboxOtherThan: (email, ids) => Object.keys(email.mailboxIds).some((id) => !ids.includes(id)),
-  hasKeyword: (email, keyword) => email.keywords[keyword],
-  notKeyword: (email, keyword) => !email.keywords[keyword],
+  ...ON_METADATA,
   hasAttachment: (email, isWanted) => email.hasAttachment === isWanted,
-  before: (email, time) => Date.parse(email.receivedAt) < Date.parse(time),
-  after: (email, time) => Date.parse(email.receivedAt) >= Date.parse(time),
   from: (email, text) => has(people(email.from), text),
   to: (email, text) => has(people(email.to), text),
   subject: (email, text) => has(email.subject, text),
@@ -75,16 +71,10 @@ function query(/** @type {Summary[]} */ emails, /** @type {any} */ {filter = {},
   return {total: listed.length, ids: listed.slice(position, position + limit).map(({id}) => id)};
 }
 
-/** @returns {boolean} */
-function matches(/** @type {Summary} */ email, /** @type {any} */ filter) {
-  if (filter.operator) {
-    const isMet = (/** @type {object} */ condition) => matches(email, condition);
-    return filter.operator === 'AND' ? filter.conditions.every(isMet) : filter.conditions.some(isMet) === (filter.operator === 'OR');
+function matches(/** @type {Summary} */ email, /** @type {import('../filter.js').Filter} */ filter) {
+  const isMatch = evaluate(filter, email, CONDITIONS);
+  if (isMatch === undefined) {
+    throw new NotStored('Email/query');
   }
-  return Object.entries(filter).every(([name, value]) => {
-    if (!CONDITIONS[name]) {
-      throw new NotStored(name);
-    }
-    return CONDITIONS[name](email, value);
-  });
+  return isMatch;
 }

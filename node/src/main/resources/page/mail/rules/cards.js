@@ -5,11 +5,11 @@ import {go, settingsLink} from '../place.js';
 import {t} from '../texts.js';
 import {awayView, hasAway, loadAway} from './away.js';
 import {add, filtersView} from './filters.js';
-import {hasFilters, loadFilters, saveRules} from './scripts.js';
+import {hasFilters, loadFilters, saveRules, updateScript} from './scripts.js';
 
 /** Loads the settings that are about mail that comes, as far as the server has them. */
 export async function load() {
-  await Promise.all([hasAway() && loadAway(), hasFilters() && loadFilters()]);
+  await Promise.all([hasAway() && loadAway(), hasFilters() && loadFilters().then(updateScript)]);
   change({cards: (/** @type {any} */ all) => html`${awayView(all)}${filtersView(all)}`});
 }
 
@@ -21,6 +21,13 @@ export async function followFolder(/** @type {string} */ before, /** @type {stri
   if (rules?.some(isMeant)) {
     await saveRules(rules.map((/** @type {any} */ rule) => (isMeant(rule) ? {...rule, folder: after + rule.folder.slice(before.length)} : rule)), script.name);
   }
+}
+
+/** Whether the active filters move mail to a folder. A script of the user's own is taken to do so if it names the folder. */
+export async function filesInto(/** @type {string} */ name) {
+  await loadFilters();
+  const {rules, text} = state.filters;
+  return rules?.some((/** @type {import('./script.js').Rule} */ {folder}) => folder === name) ?? text.includes(JSON.stringify(name));
 }
 
 /** Begins a rule for mail like this: of its list, or of who wrote it. */

@@ -51,7 +51,8 @@ function ruleView(/** @type {Rule} */ rule, /** @type {number} */ place) {
   return html`<li>
     <button class="plain grow" @click=${() => edit(rule, place)}>
       <span>${rule.tests.map(({field, text}, index) => html`${index ? html` <span class="soft">${t(rule.isAny ? 'or' : 'and')}</span> ` : ''}${names[field]} <b dir="auto">“${text}”</b>`)}</span>
-      <span class="soft small"><bdi>${done.join(' · ')}</bdi></span></button>
+      <span class="soft small"><bdi>${done.join(' · ')}</bdi></span>
+      ${rule.folder && !folder ? html`<span class="wrong small">${t('filterFolderMissing')}</span>` : ''}</button>
     ${place ? iconButton('up', t('earlier'), moveUp(place)) : ''}
     ${iconButton('trash', t('remove'), remove(place))}</li>`;
 }

@@ -39,22 +39,25 @@ const ACTIONS = [
 ];
 
 /** What a script has to say that it uses, and by which words one knows. */
-const EXTENSIONS = {body: 'body :text', copy: ':copy', fileinto: 'fileinto', imap4flags: 'addflag'};
+const EXTENSIONS = {body: 'body :text', 'comparator-i;unicode-casemap': ':comparator', copy: ':copy', fileinto: 'fileinto', imap4flags: 'addflag'};
 
 /** RFC 5228 2.4.2; nothing that is looked for has a line end. */
 const quoted = (/** @type {string} */ text) => `"${text.replace(/[\r\n]+/g, ' ').replace(/["\\]/g, '\\$&')}"`;
 const unquoted = (/** @type {string} */ text) => text.slice(1, -1).replace(/\\(.)/g, '$1');
 
-function ruleText(/** @type {Rule} */ rule) {
-  const tests = rule.tests.map(({field, text}) => `${TESTS[field]} ${quoted(text)}`);
+/** Sieve's default ignores the case of ASCII letters only (RFC 5228 2.7.3). */
+const COMPARATOR = ':comparator "i;unicode-casemap" ';
+
+function ruleText(/** @type {Rule} */ rule, /** @type {string} */ comparator) {
+  const tests = rule.tests.map(({field, text}) => `${TESTS[field].replace(':contains', `${/\P{ASCII}/u.test(text) ? comparator : ''}$&`)} ${quoted(text)}`);
   const condition = tests.length === 1 ? tests[0] : `${rule.isAny ? 'anyof' : 'allof'} (\n    ${tests.join(',\n    ')})`;
   const actions = ACTIONS.filter(([name]) => rule[name]).map(([name, command]) => `    ${command}${typeof rule[name] === 'string' ? ` ${quoted(rule[name])}` : ''};\n`);
   return `\nif ${condition} {\n${actions.join('')}}\n`;
 }
 
 /** The script that does what the rules say. */
-export function written(/** @type {Rule[]} */ rules) {
-  const text = rules.map(ruleText).join('');
+export function written(/** @type {Rule[]} */ rules, comparator = COMPARATOR) {
+  const text = rules.map((rule) => ruleText(rule, comparator)).join('');
   // What a rule looks for may read like a command.
   const commands = text.replace(/"(?:[^"\\]|\\.)*"/g, '""');
   const used = Object.entries(EXTENSIONS).filter(([, word]) => commands.includes(word)).map(([name]) => quoted(name));
@@ -74,7 +77,7 @@ export function rulesOf(/** @type {string} */ script) {
     }
     const [, join, command, value] = LINE.exec(line) ?? [];
     const rule = rules.at(-1);
-    const field = FIELDS.find((each) => TESTS[each] === command);
+    const field = FIELDS.find((each) => TESTS[each] === command?.replace(COMPARATOR, ''));
     const [action] = ACTIONS.find(([, each]) => each === command || `${each}` === `${command} ${value}`) ?? [];
     if (rule && join) {
       rule.isAny = join === 'anyof';
@@ -84,5 +87,6 @@ export function rulesOf(/** @type {string} */ script) {
       rule[action] = command === 'redirect :copy' || command === 'fileinto' ? unquoted(value ?? '""') : true;
     }
   }
-  return written(rules) === text ? rules : null;
+  // Scripts that release 0.4.0 has stored name no comparator.
+  return [written(rules), written(rules, '')].includes(text) ? rules : null;
 }

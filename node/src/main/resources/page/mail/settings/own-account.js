@@ -1,7 +1,7 @@
 // Requests by which users manage their own credentials, and the proof of identity that most of them need.
 import {usePasskey} from '../../parts/sign-in/passkey.js';
 import {explain, texts} from '../../parts/sign-in/texts.js';
-import {state} from '../../parts/state.js';
+import {change, state} from '../../parts/state.js';
 import {refusalKey} from '../../password/rule.js';
 import {userName} from '../jmap.js';
 import {reach} from '../reach.js';
@@ -17,6 +17,10 @@ export async function own(request, body) {
   const [method, path] = request.split(' ');
   const response = await reach(`/login/${path}`, {method, headers: {'Content-Type': 'application/json'}, body: body && JSON.stringify(body)});
   const text = await response.text();
+  if (body && 'code' in body && state.isTwoFactorOn) {
+    // It may have been a recovery code, which is used up also if the request fails later.
+    own('GET two-factor').then((factorStatus) => change({factorStatus}), () => {});
+  }
   if (!response.ok) {
     throw new Error(translate(text.trim(), body ?? {}) || String(response.status));
   }

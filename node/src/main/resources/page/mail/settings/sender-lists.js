@@ -3,7 +3,7 @@ import {html} from '../../parts/html.js';
 import {iconButton} from '../../parts/icons.js';
 import {notify} from '../../parts/notice.js';
 import {change, state} from '../../parts/state.js';
-import {SENDER_LISTS, call, capability, set} from '../jmap.js';
+import {SENDER_LISTS, account, call, capability, set} from '../jmap.js';
 import {t} from '../texts.js';
 
 /** @typedef {'allowed' | 'blocked'} ListName */
@@ -29,6 +29,17 @@ export async function listSender(text, name) {
   await set('SenderLists', {ifInState: before.version, update: {singleton: {allowed: after('allowed'), blocked: after('blocked')}}});
   await loadSenderLists();
   return /** @type {ListName[]} */ (['allowed', 'blocked']).find((list) => before[list].includes(entry));
+}
+
+/** A sentence about the first of these messages whose sender is blocked, if any. The most specific entry decides. */
+export async function blockNotice(/** @type {import('../mails.js').Mail[]} */ mails) {
+  await loadSenderLists();
+  const {allowed = [], blocked = []} = state.senderLists ?? {};
+  const entryOf = (/** @type {string} */ email) => [email, ...[...email.matchAll(/[@.](?=([^@]+)$)/g)].map(([, domain]) => domain)]
+    .find((entry) => allowed.includes(entry) || blocked.includes(entry));
+  const senders = new Set(mails.filter((mail) => mail.accountId === account()).flatMap((mail) => mail.from ?? []).map(({email}) => email.toLowerCase()));
+  const entry = [...senders].map(entryOf).find((each) => blocked.includes(each));
+  return entry ? t('stillBlocked', entry) : '';
 }
 
 const failed = (/** @type {Error} */ refusal) => notify(t('notDone', refusal.message));

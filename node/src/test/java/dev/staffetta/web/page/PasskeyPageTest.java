@@ -126,6 +126,11 @@ class PasskeyPageTest {
     browser.see("dialog .to-copy");
     assertThat(takeRecoveryCodes()).hasSize(10);
     browser.see(".passkey", "Phone");
+    browser.click(".settings .card button", "Change");
+    PAGES.fill("next", "another-horse-battery");
+    PAGES.confirm();
+    browser.see(".notice", "Password changed.");
+    browser.reload();
     browser.click(".passkey button", "Remove");
     PAGES.confirm();
     browser.see(".two-factor button", "Turn on");

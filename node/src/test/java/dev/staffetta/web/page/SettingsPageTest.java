@@ -63,21 +63,23 @@ class SettingsPageTest {
     addProgram();
     browser().see("dialog .to-copy code");
     browser().click("dialog .first");
-    browser().see(".settings .card p", "tablet");
+    browser().see(".settings .card p", ".. Mail");
     browser().see(".settings .card p", "Mail, contacts and calendars");
     browser().see(".mail-client", "CalDAV");
     addProgram();
     browser().see("dialog [role=alert]", "An app password with this name already exists.");
     browser().click("dialog button", "Cancel");
     browser().click(".settings .card p button", "Remove");
-    browser().see("dialog h2", "Remove the app password for tablet?");
+    browser().see("dialog h2", "Remove the app password for ..?");
     browser().click("dialog .first");
-    browser().seeNo(".settings .card p", "tablet");
+    browser().seeNo(".settings .card p", ".. Mail");
+    browser().reload();
+    browser().see(".settings h1", "Settings");
   }
 
   private static void addProgram() {
     browser().click(".settings .card button", "Create");
-    browser().write("dialog input[type=text]", "tablet");
+    browser().write("dialog input[type=text]", "..");
     browser().write("dialog input[type=password]", BrowserClusterFixture.PASSWORD);
     browser().click("dialog .first");
   }

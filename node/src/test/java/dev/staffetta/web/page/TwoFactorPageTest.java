@@ -45,6 +45,12 @@ class TwoFactorPageTest {
     browser().click("button.first");
     browser().see("[role=alert]", "This code is incorrect");
     browser().click("button.link", "Use a recovery code");
+    browser().click("button.link", "Use your app");
+    browser().see("label", "Verification code");
+    browser().click("button.link", "Back");
+    browser().see("input[name=password]");
+    browser().click("button.first");
+    browser().click("button.link", "Use a recovery code");
     browser().write("input[name=code]", recovery.get(0));
     browser().click("button.first");
     browser().see(".list h1", "Inbox");
@@ -56,6 +62,9 @@ class TwoFactorPageTest {
     browser().write("dialog input[autocomplete=new-password]", "another-horse-battery");
     browser().write("dialog input[autocomplete=one-time-code]", recovery.get(1));
     browser().click("dialog .first");
-    browser().see(".door [role=alert]", "Log in again");
+    browser().see(".notice", "Password changed.");
+    browser().see(".recovery-codes", "Unused codes: 8.");
+    browser().reload();
+    browser().see(".settings h1", "Settings");
   }
 }
