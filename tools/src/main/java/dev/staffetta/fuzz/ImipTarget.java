@@ -2,6 +2,7 @@ package dev.staffetta.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.staffetta.ical.WorkBudget;
 import dev.staffetta.ical.itip.AttendeeChange;
 import dev.staffetta.ical.itip.Dispatch;
 import dev.staffetta.ical.itip.ImipComposer;
@@ -84,7 +85,7 @@ final class ImipTarget implements FuzzTarget {
               assertThat(copy.organizer()).isEqualTo(stored.orElse(message.meeting()).organizer());
               check(AttendeeChange.answer(copy, message, OWN, "ACCEPTED", NOW));
               check(
-                  new RoomBooking(copy, new RoomOccupancy(Optional.empty()), NOW)
+                  new RoomBooking(copy, new RoomOccupancy(Optional.empty()), NOW, new WorkBudget())
                       .decide(message, true, OWN));
               check(OrganizerChange.save(stored, copy, copy.organizers(), NOW));
             });

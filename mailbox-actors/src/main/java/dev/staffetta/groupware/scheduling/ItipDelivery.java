@@ -272,7 +272,7 @@ public final class ItipDelivery {
   private CompletionStage<List<Edit>> book(CalendarView room, ItipMessage request, Meeting merged) {
     Home home = room.home();
     RoomOccupancy taken = new RoomOccupancy(CalendarProperties.roomZone(home));
-    RoomBooking booking = new RoomBooking(merged, taken, clock.instant());
+    RoomBooking booking = new RoomBooking(merged, taken, clock.instant(), new WorkBudget());
     Edit unchanged =
         new Edit.RequireAccountToken(CollectionKind.CALENDAR, home.token(CollectionKind.CALENDAR));
     EventMask itself = new EventMask(merged.uid(), Optional.empty());

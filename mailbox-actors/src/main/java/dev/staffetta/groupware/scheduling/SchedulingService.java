@@ -9,6 +9,7 @@ import dev.staffetta.dav.schedule.SchedulingProperties;
 import dev.staffetta.ical.BusyPeriod;
 import dev.staffetta.ical.TimeRange;
 import dev.staffetta.ical.WorkBudget;
+import dev.staffetta.ical.itip.Meeting;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
@@ -23,10 +24,12 @@ import dev.staffetta.ports.groupware.Scheduling.Answer;
 import dev.staffetta.ports.groupware.Scheduling.Invitation;
 import dev.staffetta.ports.groupware.VisibleHome;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Implements {@link Scheduling}.
@@ -79,6 +82,19 @@ public record SchedulingService(
                         calendarsAt(user, person)
                             .thenCompose(calendars -> busyTime(calendars, range, mask, budget))
                             .thenApply(busy -> new Availability(person, busy))));
+  }
+
+  @Override
+  public CompletionStage<List<RoomCheck>> checkRooms(
+      AccountId user, AccountId organizer, List<MailAddress> rooms, ByteString event, ZoneId zone) {
+    Meeting meeting =
+        Meeting.parse(event)
+            .orElseThrow(() -> new Refusal(Refusal.Code.CANNOT, "this is not a single event"));
+    return mask(organizer, Optional.of(meeting.uid()))
+        .thenCompose(
+            mask ->
+                new RoomPreview(store, users, meeting, mask, invitations.clock().instant(), zone)
+                    .check(user, rooms));
   }
 
   @Override

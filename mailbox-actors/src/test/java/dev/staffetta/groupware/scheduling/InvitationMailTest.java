@@ -218,6 +218,36 @@ final class InvitationMailTest {
   }
 
   /** The decoded part for people. */
+  @Test
+  void aRoomThatDeclinesAMovedInstanceSaysSo() {
+    server.save(server.carol, event("b", server.carol, server.room).replace("04T10", "12T15"));
+    server.save(alice, event("a", alice, server.room, WEEKLY));
+    edit(InvitationMailTest::moved);
+    assertThat(lastText(alice))
+        .startsWith("Declined: Planning (Tuesday, 12 March 2030)\n")
+        .contains("The room is already booked on Tuesday, 12 March 2030.");
+    assertThat(server.answers(alice, "a", server.room)).containsExactly("ACCEPTED", "DECLINED");
+
+    edit(text -> text.replace(WEEKLY, WEEKLY + ";BYDAY=MO,FR"));
+    assertThat(lastText(alice))
+        .startsWith("Accepted: Planning\n")
+        .contains("Exceptions:\n- Declined: Tuesday, 12 March 2030, 15:00 – 16:00 (UTC)");
+  }
+
+  @Test
+  void aRoomThatDeclinesASeriesGivesTheReason() {
+    server.save(
+        server.carol,
+        event("b", server.carol, server.room, WEEKLY + ";COUNT=12").replace("0304T", "0318T"));
+    server.save(alice, event("a", alice, server.room, WEEKLY));
+    assertThat(lastText(alice))
+        .startsWith("Declined: Planning\n\nThe room is already booked on Monday, 18 March 2030.\n")
+        .contains("20 May 2030.\nFurther days on which it is booked: 2\n");
+
+    server.save(alice, event("c", alice, server.room).replace("20300304", "20500304"));
+    assertThat(lastText(alice)).contains("too far ahead");
+  }
+
   private String lastText(Object recipient) {
     String encoded =
         server.lastTo(recipient).text().split("quoted-printable\r\n\r\n|\r\n--=_imip", -1)[2];

@@ -17,14 +17,17 @@ import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.groupware.Edit;
+import dev.staffetta.ports.groupware.Scheduling.RoomCheck;
 import dev.staffetta.ports.groupware.WriteOptions;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +70,22 @@ final class RoomsAndBusyTimeTest {
         text -> withOverride(text, item -> item.with(Property.of("DTSTART", "20300311T150000Z"))));
     assertThat(server.answers(alice, "mondays", room)).containsExactly("ACCEPTED", "DECLINED");
     assertThat(book("in-the-gap", "20300311T100000Z", "X-A:1")).containsExactly("ACCEPTED");
+  }
+
+  @Test
+  void aPreviewNamesTheDaysForWhichARoomWouldDecline() {
+    book("single", "20330307T103000Z", "X-A:1");
+    assertThat(preview(alice, event("series", alice, WEEKLY)))
+        .containsExactly(
+            new RoomCheck(room.mailAddress(), true, List.of(LocalDate.of(2033, 3, 7))));
+    assertThat(preview(alice, event("dense", alice, "RRULE:FREQ=SECONDLY")))
+        .noneMatch(RoomCheck::isCheckable)
+        .hasSize(1);
+    assertThat(preview(server.tenant, event("series", server.tenant, WEEKLY))).isEmpty();
+
+    String booked = server.copy(alice, "single");
+    assertThat(preview(alice, booked)).flatMap(RoomCheck::conflicts).isEmpty();
+    assertThat(preview(bob, booked)).flatMap(RoomCheck::conflicts).hasSize(1);
   }
 
   @Test
@@ -236,6 +255,16 @@ final class RoomsAndBusyTimeTest {
     server.store.backend().quota = 1;
     server.apply(alice, removal("a"));
     assertThat(server.copy(room, "a")).isEmpty();
+  }
+
+  private List<RoomCheck> preview(AccountId user, String event) {
+    return join(
+        server.scheduling.checkRooms(
+            user,
+            user,
+            List.of(bob.mailAddress(), room.mailAddress()),
+            ByteString.fromString(event),
+            ZoneId.of("Europe/Rome")));
   }
 
   private List<Integer> busyCounts(AccountId user) {

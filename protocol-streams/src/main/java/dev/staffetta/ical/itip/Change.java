@@ -4,7 +4,8 @@ import com.google.common.base.Ascii;
 import java.util.List;
 
 /**
- * One difference between two versions of a meeting, in no particular language.
+ * One difference between two versions of a meeting, or one reason for which a room declines it, in
+ * no particular language.
  *
  * @param instance the encoded {@link EventTime} of the instance; empty for the whole meeting
  * @param values as the kind's {@link Form} says; of two, the first is the old one
@@ -42,6 +43,9 @@ public record Change(Kind kind, String instance, List<String> values) {
     INSTANCE_ADDED(Form.TIME),
     INSTANCE_MOVED(Form.TIME),
     INSTANCE_UNINVITED(Form.TIME),
+    ROOM_TAKEN(Form.TIME),
+    ROOM_TAKEN_MORE(Form.TEXT),
+    ROOM_UNCHECKED(Form.TEXT),
     /** Stands for the changes beyond the limit. */
     MORE(Form.TEXT);
 

@@ -19,7 +19,7 @@ public final class ImipComposer {
   public ImipComposer(Dispatch dispatch, Language language) {
     this.message = dispatch.message();
     this.texts = MailTexts.of("invitations", language);
-    this.subject = texts.get("subject." + action(dispatch), title());
+    this.subject = texts.get(subjectKey(dispatch), title());
     this.text = subject + "\n\n" + new ImipText(message, dispatch.revision(), texts).write();
   }
 
@@ -67,22 +67,14 @@ public final class ImipComposer {
         .orElse(title);
   }
 
-  private static String action(Dispatch dispatch) {
+  private static String subjectKey(Dispatch dispatch) {
     ItipMessage message = dispatch.message();
     if (message.is(ItipMessage.CANCEL)) {
-      return "cancelled";
+      return "subject.cancelled";
     }
-    if (!message.is(ItipMessage.REPLY)) {
-      return dispatch.revision().isUpdate() ? "update" : "invitation";
+    if (message.is(ItipMessage.REPLY)) {
+      return ImipText.answerKey(message.meeting().first());
     }
-    return switch (message.meeting().first().attendees().values().stream()
-        .findFirst()
-        .map(Parameters::participation)
-        .orElse("")) {
-      case Parameters.ACCEPTED -> "accepted";
-      case Parameters.DECLINED -> "declined";
-      case "TENTATIVE" -> "tentative";
-      default -> "reply";
-    };
+    return dispatch.revision().isUpdate() ? "subject.update" : "subject.invitation";
   }
 }

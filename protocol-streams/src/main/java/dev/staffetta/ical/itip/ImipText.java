@@ -15,19 +15,21 @@ record ImipText(ItipMessage message, Revision revision, MailTexts texts) {
 
   String write() {
     return Stream.of(
-            message.is(ItipMessage.CANCEL) ? cancellation() : changes(),
+            message.is(ItipMessage.REQUEST) ? changes() : reasons(),
             details(),
             revision.isUpdate() || !message.is(ItipMessage.REQUEST)
                 ? List.<String>of()
                 : exceptions(),
+            message.is(ItipMessage.REPLY) ? otherAnswers() : List.<String>of(),
             message.meeting().first().component().text("DESCRIPTION").stream().toList())
         .filter(lines -> !lines.isEmpty())
         .map(lines -> String.join("\n", lines) + "\n")
         .collect(Collectors.joining("\n"));
   }
 
-  private List<String> cancellation() {
-    if (!revision.changes().isEmpty()) {
+  /** Of a cancellation, or of a room's refusal. */
+  private List<String> reasons() {
+    if (!revision.changes().isEmpty() || !message.is(ItipMessage.CANCEL)) {
       return revision.changes().stream().map(this::format).toList();
     }
     return message
@@ -113,6 +115,29 @@ record ImipText(ItipMessage message, Revision revision, MailTexts texts) {
                 meeting.exclusions().values().stream()
                     .map(id -> texts.get("exception.cancelled", EventTime.at(id).format(texts))),
                 meeting.items().stream().flatMap(item -> movement(item).stream())));
+  }
+
+  /** The instances for which a reply has another answer than its subject gives. */
+  private List<String> otherAnswers() {
+    String answer = answerKey(message.meeting().first());
+    return list(
+        "exceptions",
+        message.meeting().items().stream()
+            .filter(item -> !answerKey(item).equals(answer))
+            .flatMap(item -> timeOf(item).map(time -> texts.get(answerKey(item), time)).stream()));
+  }
+
+  /** The text that gives the answer in an item of a reply. */
+  static String answerKey(Item item) {
+    return switch (item.attendees().values().stream()
+        .findFirst()
+        .map(Parameters::participation)
+        .orElse("")) {
+      case Parameters.ACCEPTED -> "subject.accepted";
+      case Parameters.DECLINED -> "subject.declined";
+      case "TENTATIVE" -> "subject.tentative";
+      default -> "subject.reply";
+    };
   }
 
   private Optional<String> movement(Item item) {

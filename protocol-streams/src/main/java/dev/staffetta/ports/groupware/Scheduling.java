@@ -4,6 +4,8 @@ import dev.staffetta.model.AccountId;
 import dev.staffetta.model.ContentId;
 import dev.staffetta.model.MailAddress;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +39,17 @@ public interface Scheduling {
       Instant from,
       Instant to,
       Optional<String> maskedUid);
+
+  /**
+   * Says how rooms would answer an event, and books nothing. It leaves out addresses that are not
+   * rooms of the user's domain, and the last rooms if checking them all would take too long.
+   *
+   * @param organizer in whose calendar the user may edit the event; their booking of it is ignored
+   * @param event iCalendar text
+   * @param zone in which the days are given
+   */
+  CompletionStage<List<RoomCheck>> checkRooms(
+      AccountId user, AccountId organizer, List<MailAddress> rooms, ByteString event, ZoneId zone);
 
   /**
    * Reads the scheduling message in one of the user's own messages. Empty if it has none, or if the
@@ -78,6 +91,14 @@ public interface Scheduling {
 
   /** A room; its name may be empty. */
   record Room(MailAddress address, String name) {}
+
+  /**
+   * What would make a room decline.
+   *
+   * @param isCheckable false if the event begins too far ahead, or has too many instances
+   * @param conflicts the days on which the room is taken, in order
+   */
+  record RoomCheck(MailAddress room, boolean isCheckable, List<LocalDate> conflicts) {}
 
   record BusyPeriod(Instant start, Instant end, boolean isTentative) {}
 
