@@ -160,6 +160,19 @@ class CalendarRouteTest {
         .containsExactly("2047-03-04T00:00");
   }
 
+  @Test
+  void aCalendarNeedsANameAndIsSharedOnlyWithColleagues() throws Exception {
+    BrowserSession user = user("namer");
+    for (String operation : List.of("create-calendar", "update-calendar")) {
+      assertThat(send(user, operation, "'uid':'a','calendar':'calendar','name':' \\t'").body())
+          .contains("'name' must be");
+    }
+    for (String address : List.of("namer@example.com", "no address", "nobody@example.com")) {
+      String fields = "'calendar':'calendar','permission':'READ','address':'" + address + "'";
+      assertThat(send(user, "share", fields).statusCode()).as(address).isEqualTo(404);
+    }
+  }
+
   private static BrowserSession user(String name) throws Exception {
     return BrowserSession.logIn(node.web(), node.newUser(name).user().address());
   }

@@ -62,6 +62,7 @@ public final class CalendarApi {
             .put("delete", commands::delete)
             .put("import", this::importBatch)
             .put("rooms", meetings::rooms)
+            .put("check-rooms", meetings::checkRooms)
             .put("free-busy", meetings::freeBusy)
             .put("invitation", meetings::inspect)
             .put("answer", meetings::answer)

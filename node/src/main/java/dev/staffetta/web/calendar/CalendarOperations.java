@@ -3,9 +3,11 @@ package dev.staffetta.web.calendar;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import dev.staffetta.async.Stages;
 import dev.staffetta.dav.DavPaths;
 import dev.staffetta.dav.schedule.DefaultAlarms;
+import dev.staffetta.ical.itip.CalendarAddress;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -131,9 +134,12 @@ record CalendarOperations(CalendarFinder calendars, Sharing sharing, CalendarLin
         .groupware()
         .grants(request.user(), id)
         .thenCombine(
-            sharing.findPrincipal(request.user(), CalendarRequest.address(address)),
+            CalendarAddress.parse(address)
+                .map(parsed -> sharing.findPrincipal(request.user(), parsed))
+                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())),
             (grants, principal) ->
                 principal
+                    .filter(found -> !found.equals(request.user()))
                     .or(
                         () ->
                             grants.stream()
@@ -181,11 +187,8 @@ record CalendarOperations(CalendarFinder calendars, Sharing sharing, CalendarLin
   private static Map<String, String> properties(CalendarRequest request) {
     Map<String, String> properties = new HashMap<>();
     request
-        .optional("name", name -> request.text(name, MAX_NAME_LENGTH))
-        .ifPresent(
-            name ->
-                properties.put(
-                    CollectionInfo.DISPLAY_NAME, name.replaceAll("\\p{Cc}", " ").strip()));
+        .optional("name", field -> name(request.text(field, MAX_NAME_LENGTH)))
+        .ifPresent(name -> properties.put(CollectionInfo.DISPLAY_NAME, name));
     request
         .optional("color", request::text)
         .ifPresent(
@@ -196,6 +199,14 @@ record CalendarOperations(CalendarFinder calendars, Sharing sharing, CalendarLin
                         .orElseThrow(
                             () -> CalendarRequest.invalid("color", "of the form #rrggbb"))));
     return properties;
+  }
+
+  private static String name(String text) {
+    String name = CharMatcher.whitespace().trimFrom(text.replaceAll("\\p{Cc}", " "));
+    if (name.isEmpty()) {
+      throw CalendarRequest.invalid("name", "more than spaces");
+    }
+    return name;
   }
 
   /** The page puts it into a style, and CalDAV clients can store any text. */

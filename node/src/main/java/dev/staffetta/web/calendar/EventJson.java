@@ -18,6 +18,7 @@ import dev.staffetta.web.calendar.edit.Reminders;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,6 +28,18 @@ import java.util.stream.Stream;
 record EventJson(UserCalendar calendar, ObjectInfo info, Occurrence event) {
   private static final int MAX_LISTED_LENGTH = 200;
   private static final int MAX_ATTENDEES = 1000;
+
+  /** The fields in which an instance may keep a value of its own, with their iCalendar names. */
+  private static final Map<String, String> FIELDS =
+      Map.of(
+          "title",
+          "SUMMARY",
+          "location",
+          "LOCATION",
+          "description",
+          "DESCRIPTION",
+          "reminders",
+          "VALARM");
 
   /** What the grid shows. */
   ObjectNode summary() {
@@ -67,6 +80,12 @@ record EventJson(UserCalendar calendar, ObjectInfo info, Occurrence event) {
         .put("mayInvite", json.get("mayEdit").asBoolean() && calendar.attendees().isOrganizer(item))
         .set("time", time(event.zone()).put("zone", event.zone().getId()));
     Reminders.minutesOf(item).forEach(json.putArray("reminders")::add);
+    json.set(
+        "keptFields",
+        JmapJson.strings(
+            FIELDS.keySet().stream()
+                .filter(field -> event.hasOthersWithOwn(FIELDS.get(field)))
+                .toList()));
     item.property("ORGANIZER").ifPresent(organizer -> json.set("organizer", person(organizer)));
     json.putArray("attendees")
         .addAll(Attendees.of(item).limit(MAX_ATTENDEES).map(EventJson::person).toList());

@@ -12,18 +12,24 @@ import dev.staffetta.ical.itip.ItipMessage;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.mail.JmapMailIds;
 import dev.staffetta.model.ContentId;
+import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.groupware.Scheduling;
 import dev.staffetta.ports.groupware.VisibleCollection;
+import dev.staffetta.web.calendar.edit.EventEditor;
 import dev.staffetta.web.calendar.edit.Occurrence;
+import dev.staffetta.web.calendar.edit.Scope;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
 
 /** Rooms, free/busy time, and the invitation in a message. */
 record SchedulingOperations(CalendarFinder calendars, Scheduling scheduling) {
@@ -47,6 +53,30 @@ record SchedulingOperations(CalendarFinder calendars, Scheduling scheduling) {
                                 JmapJson.object()
                                     .put("email", room.address().toString())
                                     .put("name", room.name()))));
+  }
+
+  /** How rooms would answer an event with these changes, or a new one if none is named. */
+  CompletionStage<JsonNode> checkRooms(CalendarRequest request) {
+    List<MailAddress> rooms =
+        request.list(
+            "rooms",
+            Scheduling.MAX_FREE_BUSY_PEOPLE,
+            room -> CalendarRequest.address(room.asText()));
+    return calendars
+        .find(request)
+        .thenCompose(
+            calendar ->
+                planned(request, calendar)
+                    .thenCompose(
+                        event ->
+                            scheduling.checkRooms(
+                                request.user(),
+                                calendar.collection().owner(),
+                                rooms,
+                                ByteString.fromArrayUnsafe(event.toBytes()),
+                                request.zone())))
+        .thenApply(
+            checks -> CalendarApi.listOf("rooms", checks.stream().map(SchedulingOperations::json)));
   }
 
   /** Lists only the people whose time the user may see. */
@@ -93,6 +123,38 @@ record SchedulingOperations(CalendarFinder calendars, Scheduling scheduling) {
             ? scheduling.restore(request.user(), message(request))
             : scheduling.apply(request.user(), message(request)))
         .thenApply(done -> JmapJson.object());
+  }
+
+  private static CompletionStage<CalendarObject> planned(
+      CalendarRequest request, UserCalendar calendar) {
+    if (!calendar.collection().mayWrite()) {
+      throw new Refusal(Refusal.Code.NOPERM, "you may not book rooms for this calendar");
+    }
+    EventEditor editor = new EventEditor(calendar.attendees(), Instant.now());
+    return request.text("name").isEmpty()
+        ? CompletableFuture.supplyAsync(
+            () -> editor.create(UUID.randomUUID().toString(), request.changes(), request.zone()),
+            CalendarExecutor.INSTANCE)
+        : calendar
+            .read(request.text("name"))
+            .thenApplyAsync(
+                stored ->
+                    editor
+                        .edit(
+                            EventQueries.occurrence(stored, request), Scope.ALL, request.changes())
+                        .object(),
+                CalendarExecutor.INSTANCE);
+  }
+
+  private static ObjectNode json(Scheduling.RoomCheck check) {
+    return JmapJson.object()
+        .put("email", check.room().toString())
+        .put("isCheckable", check.isCheckable())
+        .put("conflictCount", check.conflicts().size())
+        .set(
+            "conflicts",
+            JmapJson.strings(
+                check.conflicts().stream().limit(MAX_CONFLICTS).map(LocalDate::toString).toList()));
   }
 
   private static ObjectNode busy(List<Scheduling.BusyPeriod> periods, ZoneId zone) {

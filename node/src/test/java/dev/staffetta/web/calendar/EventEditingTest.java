@@ -12,6 +12,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.web.calendar.edit.Attendees;
 import dev.staffetta.web.calendar.edit.EventEditor;
 import dev.staffetta.web.calendar.edit.Occurrence;
+import dev.staffetta.web.calendar.edit.Reminders;
 import dev.staffetta.web.calendar.edit.Scope;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -122,6 +123,53 @@ class EventEditingTest {
     assertThat(EDITOR.delete(instance(split.object(), 0), Scope.THIS)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0, ALL, new own new new",
+    "0, FOLLOWING, new own new new",
+    "2, FOLLOWING, new new",
+    "1, ALL, new new new new"
+  })
+  void anInstanceKeepsItsOwnValuesUnlessTheSeriesIsChangedFromIt(
+      int index, Scope scope, String expected) {
+    String values =
+        "SUMMARY:%1$s\nLOCATION:%1$s\nDESCRIPTION:%1$s\nBEGIN:VALARM\nACTION:DISPLAY\nTRIGGER:-PT%2$dM\nEND:VALARM";
+    CalendarObject series =
+        object(
+            "DTSTART:20270301T090000\nRRULE:FREQ=WEEKLY;COUNT=4\n" + values.formatted("old", 1),
+            "RECURRENCE-ID:20270308T090000\nDTSTART:20270308T090000\n" + values.formatted("own", 2),
+            "RECURRENCE-ID:20270315T090000\nDTSTART:20270316T090000\n"
+                + values.formatted("old", 1));
+    assertThat(instance(series, index).hasOthersWithOwn("DESCRIPTION")).isEqualTo(index != 1);
+
+    EventEditor.Result result =
+        edit(
+            series,
+            index,
+            scope,
+            "'title':'new','location':'new','description':'new','reminders':[3]");
+    assertThat(result.rest().orElse(result.object()).instances(TimeRange.ALL, ROME).instances())
+        .map(
+            each ->
+                Stream.of("SUMMARY", "LOCATION", "DESCRIPTION")
+                        .map(name -> each.component().text(name).orElseThrow())
+                        .collect(Collectors.joining())
+                    + Reminders.minutesOf(each.component()))
+        .containsExactly(
+            expected.replace("new", "newnewnew[3]").replace("own", "ownownown[2]").split(" ", -1));
+  }
+
+  @Test
+  void anInstanceKeepsItsOwnLengthWhenTheSeriesMoves() {
+    CalendarObject series =
+        object(
+            "DTSTART:20270301T090000\nDURATION:PT1H\nRRULE:FREQ=WEEKLY;COUNT=3",
+            "RECURRENCE-ID:20270308T090000\nDTSTART:20270308T090000\nDURATION:PT3H",
+            "RECURRENCE-ID:20270315T090000\nDTSTART:20270315T090000\nDURATION:PT1H");
+    assertThat(edit(series, 0, Scope.ALL, time("03-01T10:00", "03-01T10:30")).object().toString())
+        .contains("DTEND:20270308T130000", "DTEND:20270315T103000");
+  }
+
   @Test
   void aNewRuleLeavesNoStrayInstance() {
     assertThat(
@@ -201,6 +249,7 @@ class EventEditingTest {
         "'rule':'FREQ=SECONDLY'",
         "'rule':'FREQ=DAILY;UNTIL=20279999'",
         "'rule':'FREQ=DAILY\\nX:1'",
+        "'rule':'FREQ=WEEKLY;BYDAY=FR;UNTIL=20270318'",
         "'time':{}",
         "'invite':[{'email':'x'}]",
         "'answer':'X'"

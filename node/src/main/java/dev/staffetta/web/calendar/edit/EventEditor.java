@@ -12,9 +12,12 @@ import dev.staffetta.ports.groupware.GroupwareLimits;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -57,7 +60,7 @@ public record EventEditor(Attendees attendees, Instant now) {
         throw cannot("a single instance cannot have a recurrence rule");
       }
       return new Result(
-          finish(object.withItem(change(placed(event, changes), changes)), changes),
+          finish(object.withItem(change(placed(event, changes), changes, name -> false)), changes),
           Optional.empty());
     }
     Optional<CalendarObject> earlier =
@@ -118,7 +121,13 @@ public record EventEditor(Attendees attendees, Instant now) {
               rule.get(),
               changes.time().flatMap(EventChanges.Time::zone).orElse(event.zone()));
     }
-    return finish(object.mapItems(item -> change(item, changes)), changes);
+    Map<String, Predicate<Component>> hasOwn = new HashMap<>();
+    return finish(
+        object.mapItems(
+            item ->
+                change(
+                    item, changes, name -> hasOwn.computeIfAbsent(name, event::hasOwn).test(item))),
+        changes);
   }
 
   /** Each override gets a copy of the changes, so their size is checked before they are made. */
@@ -159,6 +168,9 @@ public record EventEditor(Attendees attendees, Instant now) {
               zone);
     }
     time = time.on(rule.firstFrom(time.day()));
+    if (rule.until().filter(time.day()::isAfter).isPresent()) {
+      throw cannot("the series would end before its first event, on " + time.day());
+    }
     Component master =
         time.applyTo(first.item(), object).with(rule.toProperty(object, time.start()));
     CalendarObject series = object.withItems(List.of(master));
@@ -171,14 +183,19 @@ public record EventEditor(Attendees attendees, Instant now) {
             .toList());
   }
 
-  private Component change(Component original, EventChanges changes) {
+  /**
+   * @param keeps whether the item keeps its value; see {@link Occurrence#hasOwn}
+   */
+  private Component change(Component original, EventChanges changes, Predicate<String> keeps) {
     Component item = original;
     for (Property property : changes.properties()) {
-      item =
-          (property.value().isEmpty() ? item.without(property.name()) : item.with(property))
-              .without(copiesOf(property.name()));
+      if (!keeps.test(property.name())) {
+        item =
+            (property.value().isEmpty() ? item.without(property.name()) : item.with(property))
+                .without(copiesOf(property.name()));
+      }
     }
-    if (changes.reminders().isPresent()) {
+    if (changes.reminders().isPresent() && !keeps.test("VALARM")) {
       item = Reminders.replace(item, changes.reminders().get());
     }
     return stamped(attendees.change(item, changes));

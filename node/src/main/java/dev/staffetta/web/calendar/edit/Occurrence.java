@@ -12,6 +12,10 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * An instance together with its calendar object.
@@ -85,6 +89,28 @@ public record Occurrence(CalendarObject object, Instance instance, ZoneId userZo
                 : inSeries(until)
                     .minusSeconds(seriesStart().local().toLocalTime().toSecondOfDay())
                     .toLocalDate());
+  }
+
+  /** Whether a change of the whole series from here would spare some instance's own value. */
+  public boolean hasOthersWithOwn(String name) {
+    return object.items().stream().anyMatch(hasOwn(name));
+  }
+
+  /**
+   * Recognizes the items with a value that is neither the series' nor this instance's.
+   *
+   * @param name of a text property, or VALARM for the reminders
+   */
+  Predicate<Component> hasOwn(String name) {
+    Function<Component, Set<?>> valueOf =
+        item ->
+            name.equals("VALARM")
+                ? Set.copyOf(Reminders.minutesOf(item))
+                : item.text(name).map(String::strip).filter(text -> !text.isEmpty()).stream()
+                    .collect(Collectors.toSet());
+    List<Set<?>> common =
+        List.of(Set.of(), valueOf.apply(item()), valueOf.apply(object.master().orElse(item())));
+    return item -> !common.contains(valueOf.apply(item));
   }
 
   CalendarTime seriesStart() {

@@ -223,7 +223,7 @@ public final class RepeatRule {
     return WEEKDAYS.get(day.getDayOfWeek().getValue() - 1);
   }
 
-  private Optional<LocalDate> until() {
+  Optional<LocalDate> until() {
     return CalendarTime.parse(get("UNTIL"), "").map(time -> time.local().toLocalDate());
   }
 

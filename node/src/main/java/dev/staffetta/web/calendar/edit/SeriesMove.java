@@ -5,8 +5,10 @@ import dev.staffetta.ical.CalendarTime;
 import dev.staffetta.ical.Component;
 import dev.staffetta.ical.Property;
 import dev.staffetta.model.Refusal;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Moves a whole series as one of its instances moves. Exceptions stay with their instances. */
@@ -17,6 +19,7 @@ final class SeriesMove {
   private final RepeatRule rule;
   private final LocalDate from;
   private final LocalDate to;
+  private final Optional<Duration> seriesLength;
 
   SeriesMove(Occurrence event, Placement target) {
     this.event = event;
@@ -25,6 +28,7 @@ final class SeriesMove {
     this.rule = event.rule();
     this.from = event.regularStart().toLocalDate();
     this.to = from.plusDays(ChronoUnit.DAYS.between(Placement.of(event).day(), target.day()));
+    this.seriesLength = object.master().flatMap(this::lengthOf);
   }
 
   /** Moves the series, and adapts its rule unless the caller will replace that. */
@@ -80,8 +84,22 @@ final class SeriesMove {
       return target.applyTo(renamed, object);
     }
     return event.inSeries(item.time("DTSTART").orElse(id)).equals(event.inSeries(id))
-        ? move(id).applyTo(renamed, object)
+        ? new Placement(move(id).start(), ownLength(item).orElse(target.length()))
+            .applyTo(renamed, object)
         : renamed;
+  }
+
+  /** Empty if the override lasts as long as the series, or only one of them is all-day. */
+  private Optional<Duration> ownLength(Component override) {
+    return lengthOf(override)
+        .filter(length -> !length.isZero() && !seriesLength.equals(Optional.of(length)));
+  }
+
+  private Optional<Duration> lengthOf(Component item) {
+    return Occurrence.of(object, item, event.userZone())
+        .map(Placement::of)
+        .filter(time -> time.start().isDate() == target.start().isDate())
+        .map(Placement::length);
   }
 
   private Placement move(CalendarTime time) {
