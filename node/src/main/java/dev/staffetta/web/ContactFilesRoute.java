@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.staffetta.jmap.JmapJson;
 import dev.staffetta.jmap.contact.ContactAccount;
+import dev.staffetta.jmap.contact.ContactExport;
 import dev.staffetta.jmap.contact.ContactImport;
 import dev.staffetta.listen.HttpGate;
 import dev.staffetta.memory.RequestMemory;
@@ -44,8 +45,9 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
 /**
- * {@code /jmap/contacts/ACCOUNT/ID}: GET exports an address book or a card as vCard, and POST
- * imports vCards. {@code POST /jmap/contacts/csv} converts CSV to vCards, and stores nothing.
+ * {@code /jmap/contacts/ACCOUNT/ID}: GET exports an address book, a card or {@code all} as vCard,
+ * and POST imports vCards. {@code POST /jmap/contacts/csv} converts CSV to vCards, and stores
+ * nothing.
  */
 final class ContactFilesRoute extends JmapRoute {
   private static final int MAX_FILE_BYTES = 32 << 20;
@@ -93,7 +95,11 @@ final class ContactFilesRoute extends JmapRoute {
         login,
         account ->
             concat(
-                get(() -> respondOrProblem(() -> export(login, account, id))),
+                get(
+                    () ->
+                        extractUri(
+                            uri ->
+                                respondOrProblem(() -> export(login, account, id, uri.query())))),
                 postFile(
                     login,
                     ContactImport::memoryFor,
@@ -181,27 +187,50 @@ final class ContactFilesRoute extends JmapRoute {
     }
   }
 
-  private CompletionStage<HttpResponse> export(WebLogin login, ContactAccount account, String id) {
+  private CompletionStage<HttpResponse> export(
+      WebLogin login, ContactAccount account, String id, Query query) {
     exports.acquire(account.user(), login.memory());
     HttpGate.keepUntilSent(login.memory());
+    if (id.equals("all")) {
+      return exportAll(account, query);
+    }
     Optional<CollectionInfo> book = account.book(id).map(VisibleCollection::info);
     if (book.isPresent()) {
       return completedFuture(
-          download(account, book.get().displayName(), new Selection.All(book.get().number())));
+          download(
+              account, book.get().displayName(), List.of(new Selection.All(book.get().number()))));
     }
     return account
         .card(id)
         .thenApply(found -> require(found).info())
         .thenApply(
             card ->
-                download(account, card.index().title(), new Selection.WithIds(List.of(card.id()))));
+                download(
+                    account,
+                    card.index().title(),
+                    List.of(new Selection.WithIds(List.of(card.id())))));
   }
 
-  private HttpResponse download(ContactAccount account, String name, Selection selection) {
+  /** The parameter {@code group} or {@code label} narrows it. */
+  private CompletionStage<HttpResponse> exportAll(ContactAccount account, Query query) {
+    return query
+        .get("group")
+        .map(group -> ContactExport.group(account, group))
+        .or(() -> query.get("label").map(label -> ContactExport.label(account, label)))
+        .orElseGet(() -> completedFuture(ContactExport.all(account)))
+        .thenApply(selections -> download(account, "contacts", selections));
+  }
+
+  private HttpResponse download(ContactAccount account, String name, List<Selection> selections) {
     Source<ByteString, ?> cards =
-        Slice.stream(
-                cursor ->
-                    account.groupware().read(account.user(), account.owner(), selection, cursor))
+        Source.from(selections)
+            .flatMapConcat(
+                selection ->
+                    Slice.stream(
+                        cursor ->
+                            account
+                                .groupware()
+                                .read(account.user(), account.owner(), selection, cursor)))
             .map(
                 card ->
                     card.body().takeRight(1).utf8String().equals("\n")
