@@ -63,6 +63,23 @@ export function readInvitation(text) {
 }
 
 /**
+ * The clock on which a series repeats (RFC 5545 3.3.10). Times are wall-clock times, as if they were UTC.
+ * @param {Invitation} invitation
+ * @param {string} userZone
+ * @returns {{start: number, otherZone: string, lastDay: number}} `otherZone` is '' if the user's clock agrees; `lastDay` is NaN without UNTIL
+ */
+export function seriesClockOf({start, recurrence, event, zones}, userZone) {
+  const written = /** @type {Property} */ (property(event, 'DTSTART') ?? property(event, 'DUE'));
+  const wall = wallClock(written.value.trim());
+  const until = recurrence?.UNTIL ?? '';
+  const offsetAt = (/** @type {string} */ value) => wallClock(value) - Number(timeOf({...written, value}, zones)?.at);
+  // The last instance begins at the series' time of day, which UNTIL may precede.
+  const last = until.endsWith('Z') ? wallClock(until) + offsetAt(until.slice(0, -1)) - wall % DAY_MS : wallClock(until);
+  const isSameClock = start.isFloating || namedOffset(userZone, wall) === wall - start.at.getTime();
+  return {start: wall, otherZone: isSameClock ? '' : start.zone || 'UTC', lastDay: last - last % DAY_MS};
+}
+
+/**
  * An attendee's reply (RFC 5546 3.2.3). It names the event exactly as the request did.
  * @param {Invitation} invitation
  * @param {Person} attendee with the new status

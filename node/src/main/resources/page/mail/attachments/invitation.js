@@ -6,6 +6,7 @@ import {notify} from '../../parts/notice.js';
 import {change} from '../../parts/state.js';
 import {clean, nameOf, written} from '../addresses.js';
 import {answerInCalendar, isMarkedCancelled, statusOf, statusView} from '../calendar/invitation-status.js';
+import {clock, zoneName} from '../calendar/format.js';
 import {zone} from '../calendar/preferences.js';
 import {texts} from '../calendar/texts.js';
 import {findSender, fromOf, identitiesIn, identityOf, loadIdentities} from '../identities.js';
@@ -16,7 +17,7 @@ import {mayOn} from '../sharing/rights.js';
 import {submit} from '../submissions.js';
 import {t} from '../texts.js';
 import {bytesOf, textOf} from './download.js';
-import {readInvitation, replyTo, unfoldBytes, wallClock} from './icalendar.js';
+import {readInvitation, replyTo, seriesClockOf, unfoldBytes} from './icalendar.js';
 
 /** @typedef {import('./icalendar.js').Invitation} Invitation */
 
@@ -73,7 +74,7 @@ function cardView(mail, invitation, text) {
     <dl>
       ${changed.includes('SUMMARY') ? row(texts.title, html`<bdi>${clean(summary)}</bdi>`, was('SUMMARY', (before) => before.summary)) : ''}
       ${row(t('when'), whenOf(invitation), was('TIME', whenOf))}
-      ${row(t('repeats'), invitation.recurrence && recurrenceOf(invitation.recurrence), was('RRULE', (before) => before.recurrence && recurrenceOf(before.recurrence)))}
+      ${row(t('repeats'), recurrenceOf(invitation), was('RRULE', recurrenceOf))}
       ${row(t('place'), location && html`<bdi>${clean(location)}</bdi>`, was('LOCATION', (before) => before.location))}
       ${row(t('organizer'), organizer && html`<bdi>${clean(written(organizer))}</bdi>`, was('ORGANIZER', (before) => before.organizer?.email))}
       ${row(t('attendees'), attendees.length > 0 && html`${attendees.slice(0, MAX_ATTENDEES_SHOWN).map((each) => attendeeView(mail, each))}${attendees.length > MAX_ATTENDEES_SHOWN ? `+${attendees.length - MAX_ATTENDEES_SHOWN}` : ''}`)}
@@ -110,7 +111,10 @@ function whenOf(/** @type {Invitation} */ {start, end}) {
   return start.isFloating && start.zone ? `${text} (${clean(start.zone)})` : text;
 }
 
-function recurrenceOf(/** @type {Record<string, string>} */ {FREQ, INTERVAL = '1', BYDAY = '', COUNT, UNTIL = ''}) {
+/** The rule's days are those of the event's own zone, which is named if it is not the user's. */
+function recurrenceOf(/** @type {Invitation} */ invitation) {
+  const {FREQ = '', INTERVAL = '1', BYDAY = '', COUNT} = invitation.recurrence ?? {};
+  const {start, otherZone, lastDay} = seriesClockOf(invitation, zone());
   const unit = {HOURLY: 'hour', DAILY: 'day', WEEKLY: 'week', MONTHLY: 'month', YEARLY: 'year'}[FREQ];
   const date = (/** @type {number} */ time, /** @type {Intl.DateTimeFormatOptions} */ options) => new Date(time).toLocaleDateString(t.locale, {...options, timeZone: 'UTC'});
   // 1 January 2024 is a Monday.
@@ -118,8 +122,9 @@ function recurrenceOf(/** @type {Record<string, string>} */ {FREQ, INTERVAL = '1
   return unit && [
     t('every', (Number(INTERVAL) || 1).toLocaleString(t.locale, {style: 'unit', unit, unitDisplay: 'long'})),
     weekdays.join(', '),
+    otherZone && `${clock(start)} (${zoneName(clean(otherZone))})`,
     Number(COUNT) ? `${Number(COUNT)}×` : '',
-    wallClock(UNTIL) ? t('until', date(wallClock(UNTIL), {dateStyle: 'medium'})) : '',
+    lastDay ? t('until', date(lastDay, {dateStyle: 'medium'})) : '',
   ].filter(Boolean).join(' · ');
 }
 

@@ -49,6 +49,7 @@ import {MINUTE, parse} from './time.js';
  * @property {boolean} isFree
  * @property {boolean} isPrivate
  * @property {boolean} mayInvite
+ * @property {('title' | 'location' | 'description' | 'reminders')[]} keptFields in which other instances keep their own value when the series changes
  * @property {number[]} reminders minutes before the start
  * @property {Attendee=} organizer
  * @property {Attendee[]} attendees

@@ -9,12 +9,14 @@ import {query, withTimes} from './api.js';
 import {errorView, select, withValue} from './fields.js';
 import {formatter, hoursOf} from './format.js';
 import {calendarOf} from './model.js';
+import {checkOf, checkRooms, obstacleView} from './room-check.js';
 import {texts} from './texts.js';
-import {DAY, HOUR, WEEK, dayOf, floorTo, isoDateTime, sequence, weekdayOf} from './time.js';
+import {DAY, HOUR, WEEK, dayOf, floorTo, isoDate, isoDateTime, sequence, weekdayOf} from './time.js';
 
 /**
  * @typedef {import('./api.js').Attendee} Attendee
  * @typedef {import('./editor.js').Form} Form
+ * @typedef {import('./room-check.js').Checks} Checks
  * @typedef {import('./time.js').Span} Span
  * @typedef {import('../addresses.js').Address} Address
  */
@@ -33,6 +35,8 @@ let rooms = [];
 let availability = {request: '', isLoaded: false, busy: /** @type {Map<string, Span[]>} */ (new Map())};
 
 export const isSamePerson = (/** @type {Address} */ one, /** @type {Address} */ other) => one.email.toLowerCase() === other.email.toLowerCase();
+
+const isKnownRoom = (/** @type {Address} */ person) => rooms.some((each) => isSamePerson(each, person));
 
 export const isMemberOf = (/** @type {Attendee} */ attendee, /** @type {Attendee} */ list) => attendee !== list && attendee.list === list.email;
 
@@ -62,12 +66,15 @@ function type(/** @type {string} */ text, error = '') {
   change();
 }
 
+export const hasTyped = () => Boolean(input.text.trim());
+
 /** Adds the addresses in the input field. Returns false if one is invalid. */
 export function addTyped(/** @type {Form} */ form) {
   const text = pastedAddresses(input.text);
   const bad = firstBad(text);
   if (bad === undefined) {
     read(text).forEach((each) => add(form, each));
+    type('');
   } else {
     type(input.text, t('badAddress', bad));
   }
@@ -80,8 +87,16 @@ function add(/** @type {Form} */ form, /** @type {Address} */ person) {
     form.attendees = [...form.attendees, {email: person.email, name: (room ?? person).name ?? '', status: '', isRoom: Boolean(room), isOptional: false}];
     form.location ||= nameOf(room);
   }
+  change();
+}
+
+/** A group stands for its members, of whom the organizer takes part anyway. */
+function accept(/** @type {Form} */ form, /** @type {import('../contacts.js').Suggestion} */ suggestion) {
+  (suggestion.members?.filter((each) => !isSamePerson(each, ownerOf(form))) ?? [suggestion]).forEach((each) => add(form, each));
   type('');
 }
+
+const ownerOf = (/** @type {Form} */ form) => ({email: calendarOf(form.calendar)?.owner ?? ''});
 
 /** Loads the week from the event's day on, unless that is loaded. */
 function loadAvailability(/** @type {Form} */ {time}, /** @type {Address[]} */ people) {
@@ -116,6 +131,15 @@ function statusOf(/** @type {Form} */ form, /** @type {Address} */ person) {
   return !busy ? 'unknown' : overlaps(busy, form.time.start, form.time.end) ? 'busy' : 'free';
 }
 
+/** A room is free only if it would accept all instances. @returns {'busy' | 'free' | 'unknown' | 'partlyBusy' | 'unbookable'} */
+function roomStatusOf(/** @type {Form} */ form, /** @type {Checks} */ checks, /** @type {Address} */ room) {
+  const check = checkOf(checks, room);
+  if (statusOf(form, room) === 'busy' || check?.conflicts.includes(isoDate(form.time.start))) {
+    return 'busy';
+  }
+  return !check ? 'unknown' : !check.isCheckable ? 'unbookable' : check.conflictCount ? 'partlyBusy' : 'free';
+}
+
 /** The next start in working hours at which all of the people are free. */
 function nextFreeTime(/** @type {Form} */ form, /** @type {Address[]} */ people) {
   const length = form.time.end - form.time.start;
@@ -128,10 +152,12 @@ function nextFreeTime(/** @type {Form} */ form, /** @type {Address[]} */ people)
 
 /**
  * @param {Form} form
+ * @param {object} planned the request's fields for the event's new time and rule
  * @param {(start: number) => void} moveTo
  */
-export function attendeesView(form, moveTo) {
-  const owner = {email: calendarOf(form.calendar)?.owner ?? ''};
+export function attendeesView(form, planned, moveTo) {
+  const owner = ownerOf(form);
+  const checks = checkRooms(form, planned, [...form.attendees.filter(isKnownRoom), ...rooms]);
   loadAvailability(form, [owner, ...form.attendees, ...rooms]);
   const required = [owner, ...form.attendees.filter((each) => !each.isOptional)];
   const proposal = required.some((each) => statusOf(form, each) === 'busy') && nextFreeTime(form, required);
@@ -139,10 +165,10 @@ export function attendeesView(form, moveTo) {
   const {from, length} = timelineOf(form.time);
   return html`<fieldset class="attendees"><legend>${t('attendees')}</legend>
     ${inputView(form)}${errorView(input.error)}
-    ${otherRooms.length ? select('room', texts.addRoom, '', [['', texts.addRoom], ...otherRooms.map((each) => [each.email, `${nameOf(each)} – ${texts[statusOf(form, each)]}`])], (email) => add(form, {email})) : ''}
+    ${otherRooms.length ? select('room', texts.addRoom, '', [['', texts.addRoom], ...otherRooms.map((each) => [each.email, `${nameOf(each)} – ${texts[roomStatusOf(form, checks, each)]}`])], (email) => add(form, {email})) : ''}
     <div class="scale soft" aria-hidden="true">${sequence(from, 4, length / 4).map((time) => html`<span>${formatter({hour: 'numeric'}).format(time)}</span>`)}</div>
-    <ul>${personView(form, owner, '')}${inLists(form.attendees).map((each) =>
-      (isMember(each, form.attendees) ? personView(form, each, '', 'member') : personView(form, each, controlsView(form, each))))}</ul>
+    <ul>${personView(form, checks, owner, '')}${inLists(form.attendees).map((each) =>
+      (isMember(each, form.attendees) ? personView(form, checks, each, '', 'member') : personView(form, checks, each, controlsView(form, each))))}</ul>
     ${proposal ? html`<button type="button" class="link" @click=${() => moveTo(proposal)}>${texts.nextFree(formatter({weekday: 'short', hour: 'numeric', minute: '2-digit'}).format(proposal))}</button>` : ''}
   </fieldset>`;
 }
@@ -150,11 +176,17 @@ export function attendeesView(form, moveTo) {
 function inputView(/** @type {Form} */ form) {
   const typed = input.text.trim().toLowerCase();
   const matchingRooms = rooms.filter((each) => typed && !typed.includes('@') && nameOf(each).toLowerCase().includes(typed)).slice(0, 3);
+  /** @type {import('../contacts.js').Suggestion[]} */
   const offered = [...suggestionsFor(typed).filter((each) => !matchingRooms.some((room) => isSamePerson(room, each))), ...matchingRooms];
   const pressed = (/** @type {KeyboardEvent} */ event) => {
     const step = {ArrowDown: 1, ArrowUp: offered.length - 1}[event.key];
+    // Not on blur: the new rows would move a button away between the press and the release of a click.
+    if (event.key === 'Tab' && !offered[input.highlighted] && firstBad(pastedAddresses(input.text)) === undefined) {
+      addTyped(form);
+      return;
+    }
     if (event.key === 'Enter' && !event.isComposing) {
-      offered[input.highlighted] ? add(form, offered[input.highlighted]) : addTyped(form);
+      offered[input.highlighted] ? accept(form, offered[input.highlighted]) : addTyped(form);
     } else if (event.key === 'Escape' && typed) {
       type('');
     } else if (step !== undefined && offered.length) {
@@ -169,8 +201,8 @@ function inputView(/** @type {Form} */ form) {
       aria-autocomplete="list" aria-controls="offered-attendees" aria-expanded=${offered.length > 0} aria-activedescendant=${offered[input.highlighted] ? `offered-attendee-${input.highlighted}` : nothing}
       .value=${live(input.text)} @input=${withValue(type)} @keydown=${pressed} @focus=${refreshContacts}>
     <ul class="offered" id="offered-attendees" role="listbox" aria-label=${t('known')} ?hidden=${!offered.length} @mousedown=${(/** @type {Event} */ event) => event.preventDefault()}>
-      ${offered.map((each, index) => html`<li role="option" id="offered-attendee-${index}" aria-selected=${index === input.highlighted} @click=${() => add(form, each)}>
-        <bdi class="cut">${clean(each.name)}</bdi><bdi class="soft cut">${clean(each.email)}</bdi></li>`)}</ul></div>`;
+      ${offered.map((each, index) => html`<li role="option" id="offered-attendee-${index}" aria-selected=${index === input.highlighted} @click=${() => accept(form, each)}>
+        <bdi class="cut">${clean(each.name)}</bdi><bdi class="soft cut">${each.members ? t('groupOf', each.members.length) : clean(each.email)}</bdi></li>`)}</ul></div>`;
 }
 
 /** The hours that the bars show: 8 to 20 if the event is among them, else the whole day. */
@@ -179,14 +211,15 @@ function timelineOf(/** @type {Span} */ {start, end}) {
   return start >= from && end <= from + DAY / 2 ? {from, length: DAY / 2} : {from: dayOf(start), length: DAY};
 }
 
-function personView(/** @type {Form} */ form, /** @type {Address} */ person, /** @type {unknown} */ controls, kind = '') {
+function personView(/** @type {Form} */ form, /** @type {Checks} */ checks, /** @type {Address} */ person, /** @type {unknown} */ controls, kind = '') {
   const {from, length} = timelineOf(form.time);
   const place = (/** @type {Span} */ {start, end}) => `inset-inline-start: ${100 * (start - from) / length}%; width: ${100 * (end - start) / length}%`;
   const status = statusOf(form, person);
+  const [verdict, isLoaded] = isKnownRoom(person) ? [roomStatusOf(form, checks, person), checks.isLoaded] : [status, availability.isLoaded];
   return html`<li class=${kind}><div class="person"><bdi class="grow cut" title=${clean(person.email)}>${nameOf(person)}</bdi>
-      ${availability.isLoaded ? html`<span class="small ${status === 'busy' ? 'wrong' : 'soft'}">${texts[status]}</span>` : ''}${controls}</div>
+      ${isLoaded ? html`<span class="small ${['free', 'unknown'].includes(verdict) ? 'soft' : 'wrong'}">${texts[verdict]}</span>` : ''}${controls}</div>
     <div class="timeline ${status}" aria-hidden="true">${busyOf(form, person)?.filter((each) => overlaps([each], from, from + length))
-      .map((each) => html`<span title=${hoursOf(each)} .style=${place(each)}></span>`)}<b .style=${place(form.time)}></b></div></li>`;
+      .map((each) => html`<span title=${hoursOf(each)} .style=${place(each)}></span>`)}<b .style=${place(form.time)}></b></div>${obstacleView(checkOf(checks, person))}</li>`;
 }
 
 function controlsView(/** @type {Form} */ form, /** @type {Attendee} */ attendee) {

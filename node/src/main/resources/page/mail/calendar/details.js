@@ -7,11 +7,12 @@ import {userName} from '../jmap.js';
 import {linked} from '../letter.js';
 import {t} from '../texts.js';
 import {remove, report, respond} from './actions.js';
-import {loadDetails} from './api.js';
+import {loadDetails, reference} from './api.js';
 import {inLists, isMember, isMemberOf} from './attendees.js';
 import {duplicateEvent, editEvent} from './editor.js';
 import {descriptionText, hoursOf, reminderText, ruleText, titleOf, whenOf, zoneName} from './format.js';
 import {calendarName, calendarOf, closeDialog, colorOf, mayWrite, model, update} from './model.js';
+import {checkOf, checkRooms, obstacleView} from './room-check.js';
 import {texts} from './texts.js';
 
 /**
@@ -30,20 +31,23 @@ function detailsView(/** @type {Details} */ event) {
   const {time, organizer, attendees, location, url} = event;
   const calendar = calendarOf(event.calendar);
   const hasNoRoom = event.isRoomDeclined && !event.isCancelled;
+  const checks = checkRooms(event, reference(event), attendees.filter((each) => event.mayInvite && !event.isCancelled && each.isRoom && each.status === 'DECLINED'));
+  // The rule's days are those of the event's own zone.
+  const ownZone = time.start === event.start ? '' : html` <bdi>(${zoneName(time.zone)})</bdi>`;
   const row = (/** @type {string} */ name, /** @type {unknown} */ value) => (value ? html`<dt class="soft">${name}</dt><dd>${value}</dd>` : '');
   return html`<dialog class="event-details" aria-labelledby="event-title" .style=${`--color: ${colorOf(event.calendar)}`} @close=${closeDialog}><form method="dialog">
     <div class="pair"><h2 id="event-title" class="grow"><bdi>${titleOf(event)}</bdi></h2>
       ${event.isCancelled ? html`<span class="pill bad">${t('cancelled')}</span>` : ''}${event.isPrivate ? html`<span class="pill">${texts.private}</span>` : ''}
       ${iconButton('close', t('close'), closeDialog)}</div>
     <dl>
-      ${row(t('when'), html`${whenOf(event)}${time.start === event.start ? '' : html`<div class="soft small">${hoursOf(time)} <bdi>(${zoneName(time.zone)})</bdi></div>`}`)}
-      ${row(t('repeats'), event.rule && ruleText(event.rule, event.regularStart))}
+      ${row(t('when'), html`${whenOf(event)}${ownZone && html`<div class="soft small">${hoursOf(time)}${ownZone}</div>`}`)}
+      ${row(t('repeats'), event.rule && [ruleText(event.rule, event.regularStart), ownZone])}
       ${row(t('place'), (location || hasNoRoom) && html`<bdi class=${event.isLocationDeclined ? 'lost' : ''}>${linked(clean(location))}</bdi>${hasNoRoom ? html`<div class="wrong small">${texts.roomDeclined}</div>` : ''}`)}
       ${row(texts.link, url && html`<bdi>${linked(clean(url))}</bdi>`)}
       ${row(t('calendar'), calendar && html`<bdi>${calendarName(calendar)}</bdi>`)}
       ${row(texts.reminders, event.reminders.map((each) => reminderText(each, event.isAllDay)).join(' · '))}
       ${row(t('organizer'), organizer && html`<bdi>${clean(written(organizer))}</bdi>`)}
-      ${row(t('attendees'), attendees.length > 0 && inLists(attendees).map((each) => attendeeView(each, attendees)))}
+      ${row(t('attendees'), attendees.length > 0 && inLists(attendees).map((each) => [attendeeView(each, attendees), obstacleView(checkOf(checks, each))]))}
     </dl>
     ${event.description ? html`<div class="text" dir="auto">${linked(descriptionText(event.description))}</div>` : ''}
     ${event.answer && mayWrite(calendar) && !event.isCancelled ? html`<div class="line">${ANSWERS.map(([answer, label]) => html`<button type="button"

@@ -6,23 +6,23 @@ import {change} from '../../parts/state.js';
 import {t} from '../texts.js';
 import {askScope, scopesOf, timeJson} from './actions.js';
 import {command, hasStatus, loadDetails, reference} from './api.js';
-import {addTyped, attendeesView, isMember, isSamePerson, resetAttendees} from './attendees.js';
+import {addTyped, attendeesView, hasTyped, isMember, isSamePerson, resetAttendees} from './attendees.js';
 import {checkbox, errorView, select, withValue} from './fields.js';
-import {reminderText, titleOf, zoneOptions} from './format.js';
+import {longDate, reminderText, titleOf, zoneOptions} from './format.js';
 import {calendarName, calendarOf, closeDialog, mayWrite, model, reload, update} from './model.js';
 import {now, saveUserState, settings, userState, zone} from './preferences.js';
 import {repeatFields} from './repeat-fields.js';
-import {followStart, readRule, writeRule} from './rule.js';
+import {firstDayOf, followStart, readRule, writeRule} from './rule.js';
 import {texts} from './texts.js';
-import {DAY, HOUR, dayOf, floorTo, isoDate, isoTime, lastDayOf, parse} from './time.js';
+import {DAY, HOUR, dayOf, endAt, floorTo, isShort, isoDate, isoTime, lastDayOf, parse} from './time.js';
 
 /**
  * @typedef {import('./actions.js').Audience} Audience
  * @typedef {import('./api.js').Details} Details
  * @typedef {import('./time.js').Span} Span
  * @typedef {Pick<Details, 'calendar' | 'title' | 'location' | 'description' | 'time' | 'isPrivate' | 'isFree' | 'reminders' | 'attendees'> & {repeat: import('./rule.js').Repeat}} Fields
- * @typedef {Fields & {original?: Details, uid: string, error: string, isSaving: boolean, beforeToggle?: Pick<Fields, 'time' | 'reminders'>}} Form
- *   `uid` is that of a new event; `beforeToggle` is what "All day" last replaced
+ * @typedef {Fields & {original?: Details, uid: string, error: string, isSaving: boolean, isEndDateFixed: boolean, beforeToggle?: Pick<Fields, 'time' | 'reminders'>}} Form
+ *   `uid` is that of a new event; unless `isEndDateFixed`, the end's date follows from its time; `beforeToggle` is what "All day" last replaced
  */
 
 export const REMINDERS = [0, 5, 10, 15, 30, 60, 120, 1440, 2880, 10080];
@@ -79,7 +79,7 @@ const fieldsOf = (/** @type {Details} */ {calendar, title, location, description
  */
 function open(fields, original) {
   initial = fields;
-  form = {...fields, original, uid: crypto.randomUUID(), error: '', isSaving: false};
+  form = {...fields, original, uid: crypto.randomUUID(), error: '', isSaving: false, isEndDateFixed: !isShort(fields.time)};
   resetAttendees();
   update({dialog: editorView});
 }
@@ -100,11 +100,16 @@ function setStart(/** @type {number} */ start) {
   set({time: {...form.time, start, end: start + form.time.end - form.time.start}, repeat: repeatFrom(form, start)});
 }
 
+function setEnd(/** @type {number} */ end, /** @type {boolean} */ isNewDate) {
+  const isEndDateFixed = form.isEndDateFixed || isNewDate;
+  set({time: {...form.time, end: isEndDateFixed ? end : endAt(form.time.start, end)}, isEndDateFixed});
+}
+
 function setAllDay(/** @type {boolean} */ isAllDay) {
   const [first, last] = [dayOf(form.time.start), lastDayOf(form.time)];
   const {time, reminders} = form.beforeToggle ?? {time: {start: 9 * HOUR, end: 10 * HOUR, isAllDay}, reminders: defaultReminders(isAllDay)};
   const span = isAllDay ? {start: first, end: last + DAY} : {start: first + time.start - dayOf(time.start), end: last + time.end - lastDayOf(time)};
-  set({time: {...form.time, ...span, isAllDay}, reminders, beforeToggle: {time: form.time, reminders: form.reminders}});
+  set({time: {...form.time, ...span, isAllDay}, isEndDateFixed: !isShort(span), reminders, beforeToggle: {time: form.time, reminders: form.reminders}});
 }
 
 /**
@@ -139,8 +144,11 @@ function submit(/** @type {Event} */ event) {
   }
   const {original, time, repeat} = form;
   const changes = changesBetween(original && initial, form);
-  if ((changes.time && time.end < time.start + (time.isAllDay ? DAY : 0)) || (changes.rule && repeat.ending === 'until' && parse(repeat.until) < dayOf(ruleStart()))) {
+  const firstDay = original?.instance ? dayOf(ruleStart()) : firstDayOf(repeat, ruleStart());
+  if (changes.time && time.end < time.start + (time.isAllDay ? DAY : 0)) {
     set({error: texts.endsBeforeStart});
+  } else if (changes.rule && repeat.ending === 'until' && parse(repeat.until) < firstDay) {
+    set({error: original?.instance ? texts.endsBeforeStart : texts.endsBeforeFirst(longDate(firstDay))});
   } else if (!Object.keys(changes).length) {
     closeDialog();
   } else if (original?.instance) {
@@ -172,7 +180,8 @@ function saveSeries(/** @type {Details} */ original, /** @type {Record<string, u
   // Splitting a meeting invites everybody again.
   const maySplit = !names.some(isOfSeries) && (!original.hasAttendees || names.some((name) => name !== 'reminders' && name !== 'isFree'));
   const scopes = scopesOf(original).filter((scope) => scope === 'ALL' || (hasChoice && (scope === 'THIS' ? !names.includes('rule') : maySplit)));
-  const text = [changes.rule === '' && texts.stopsRepeating, names.some(isOfSeries) && texts.wholeSeries].filter(Boolean).join(' ');
+  const kept = original.keptFields.filter((name) => name in changes).map((name) => texts[name]).sort().join(', ');
+  const text = [changes.rule === '' ? texts.stopsRepeating : kept && texts.keptFields(kept), names.some(isOfSeries) && texts.wholeSeries].filter(Boolean).join(' ');
   askScope({title: texts.editSeries, text, button: scopes.length > 1 ? t('save') : texts.scopes.ALL, isDanger: changes.rule === ''}, scopes,
     (scope, audience) => save(changes, scope, audience), audiencesFor(changes));
 }
@@ -213,7 +222,7 @@ async function saveOver(/** @type {Details} */ original, /** @type {Record<strin
   }
 }
 
-const hasChanges = () => Object.keys(changesBetween(initial, form)).length > 0;
+const hasChanges = () => hasTyped() || Object.keys(changesBetween(initial, form)).length > 0;
 
 function confirmDiscard(/** @type {Event} */ event) {
   if (event.cancelable && hasChanges()) {
@@ -222,15 +231,28 @@ function confirmDiscard(/** @type {Event} */ event) {
   }
 }
 
+/** A click can be refused like Escape. */
+function cancel(/** @type {Event} */ event) {
+  confirmDiscard(event);
+  event.defaultPrevented || closeDialog();
+}
+
+/** What a room's answer depends on. */
+function planned() {
+  const {original, calendar} = form;
+  const {time, rule} = changesBetween(original && initial, form);
+  return {...(original ? reference(original) : {calendar}), zone: form.time.zone, changes: {time, rule}};
+}
+
 function editorView() {
   const {original} = form;
   const {mayEdit = true, mayInvite = true} = original ?? {};
   return html`<dialog class="event-editor ${mayInvite ? 'wide' : ''}" aria-labelledby="editor-title" ?data-unsaved=${hasChanges()} @cancel=${confirmDiscard} @close=${closeDialog}><form @submit=${submit}>
     <h2 id="editor-title">${!original ? texts.newEvent : mayEdit ? texts.editEvent : titleOf(original)}</h2>
     <div class="stacked">${mayEdit ? contentFields() : ''}${mayWrite(calendarOf(form.calendar)) ? calendarFields(mayEdit) : ''}${reminderFields()}</div>
-    ${mayInvite ? attendeesView(form, setStart) : ''}
-    <div class="ends">${errorView(form.error)}<button type="button" @click=${closeDialog}>${t('cancel')}</button>
-      <button class="first" ?disabled=${form.isSaving}>${mayInvite && form.attendees.length ? texts.saveAndSend : t('save')}</button></div>
+    ${mayInvite ? attendeesView(form, planned(), setStart) : ''}
+    <div class="ends">${errorView(form.error)}<button type="button" @click=${cancel}>${t('cancel')}</button>
+      <button class="first" ?disabled=${form.isSaving}>${mayInvite && (form.attendees.length || hasTyped()) ? texts.saveAndSend : t('save')}</button></div>
   </form></dialog>`;
 }
 
@@ -242,7 +264,7 @@ function contentFields() {
   const endOffset = time.isAllDay ? DAY : 0;
   return html`${textInput('title')}
     ${timeFields('start', time.start, setStart)}
-    ${timeFields('end', time.end - endOffset, (end) => set({time: {...time, end: end + endOffset}}))}
+    ${timeFields('end', time.end - endOffset, (end, isNewDate) => setEnd(end + endOffset, isNewDate))}
     <div class="pair">${checkbox('allDay', texts.allDay, time.isAllDay, setAllDay)}
       ${time.isAllDay ? '' : guard([time.zone], () => select('zone', texts.timeZone, time.zone, zoneOptions(time.zone), (value) => set({time: {...form.time, zone: value}})))}</div>
     ${repeatFields(form.repeat, ruleStart(), initial.repeat.frequency === 'CUSTOM', (repeat) => set({repeat}))}
@@ -251,9 +273,9 @@ function contentFields() {
       .value=${live(form.description)} @input=${withValue((description) => set({description}))}></textarea>`;
 }
 
-function timeFields(/** @type {'start' | 'end'} */ name, /** @type {number} */ time, /** @type {(time: number) => void} */ changed) {
+function timeFields(/** @type {'start' | 'end'} */ name, /** @type {number} */ time, /** @type {(time: number, isNewDate: boolean) => void} */ changed) {
   // A field is invalid while its year is being typed.
-  const whenValid = (/** @type {(value: string) => string} */ complete) => (/** @type {any} */ {target}) => target.validity.valid && changed(parse(complete(target.value)));
+  const whenValid = (/** @type {(value: string) => string} */ complete) => (/** @type {any} */ {target}) => target.validity.valid && changed(parse(complete(target.value)), target.type === 'date');
   return html`<div class="pair" role="group" aria-label=${texts[name]}><span>${texts[name]}</span>
     <input type="date" name="${name}Date" aria-label=${texts.date} required min="1000-01-01" max="9998-12-31" .value=${isoDate(time)} @change=${whenValid((date) => `${date}T${isoTime(time)}`)}>
     ${form.time.isAllDay ? '' : html`<input type="time" name="${name}Time" aria-label=${texts.time} required .value=${isoTime(time)} @change=${whenValid((clock) => `${isoDate(time)}T${clock}`)}>`}</div>`;

@@ -24,6 +24,13 @@ const colorsView = (/** @type {string} */ chosen) => html`<fieldset class="color
 const addressView = (/** @type {string} */ path) => html`<div class="stacked"><b>${texts.caldav}</b>${lineView(location.origin + path, copyWords())}
   <small class="soft">${texts.caldavHint(userName())}</small></div>`;
 
+function requireName(/** @type {string} */ name) {
+  if (!name.trim()) {
+    throw new Error(texts.emptyName);
+  }
+  return name;
+}
+
 export function addCalendar() {
   const unused = COLORS.find((color) => model.calendars.every((each) => colorOf(each.id) !== color)) ?? COLORS[0];
   const uid = crypto.randomUUID();
@@ -31,7 +38,7 @@ export function addCalendar() {
     title: texts.newCalendar, button: t('make'),
     fields: [{name: 'name', label: t('name')}],
     body: ({color = unused}) => colorsView(color),
-    run: ({name, color = unused}) => command('create-calendar', {uid, name, color}),
+    run: ({name, color = unused}) => command('create-calendar', {uid, name: requireName(name), color}),
   });
 }
 
@@ -45,7 +52,7 @@ export function editCalendar(/** @type {Calendar} */ calendar) {
       ${isOwn ? html`<button type="button" @click=${() => openSharing(calendar).catch(report)}>${icon('people')}${t('share')}</button>` : ''}
       <a class="button" download href="/calendar/export?calendar=${encodeURIComponent(calendar.id)}">${icon('download')}${texts.export}</a>
       ${isOwn && calendar.isDefault ? '' : html`<button type="button" @click=${() => removeCalendar(calendar, isOwn)}>${icon('trash')}${isOwn ? t('delete') : t('remove')}</button>`}</div>`,
-    run: ({name, color}) => command('update-calendar', {calendar: calendar.id, color, name: name === calendarName(calendar) ? undefined : name}),
+    run: ({name, color}) => command('update-calendar', {calendar: calendar.id, color, name: name === calendarName(calendar) ? undefined : requireName(name)}),
   });
 }
 

@@ -1,5 +1,5 @@
 // Between a recurrence rule (RFC 5545 3.3.10) and the fields of the editor. The server writes UNTIL as a date.
-import {DAY, WEEK, monthOf, weekdayOf} from './time.js';
+import {DAY, WEEK, dayOf, monthOf, sequence, weekOf, weekdayOf} from './time.js';
 
 /**
  * @typedef {object} Repeat
@@ -57,6 +57,13 @@ export function writeRule(/** @type {Repeat} */ {frequency, interval, weekdays, 
     ending === 'count' && `COUNT=${count}`,
     ending === 'until' && `UNTIL=${until.replaceAll('-', '')}`,
   ].filter(Boolean).join(';');
+}
+
+/** The day of the first instance. Only a weekly rule can leave out the day of the start. */
+export function firstDayOf(/** @type {Repeat} */ {frequency, interval, weekdays, weekStart}, /** @type {number} */ start) {
+  const week = weekOf(start, WEEKDAYS.indexOf(weekStart || 'MO'));
+  const days = frequency === 'WEEKLY' ? [...sequence(week, 7), ...sequence(week + interval * WEEK, 7)] : [];
+  return days.find((day) => day >= dayOf(start) && weekdays.includes(weekdayOf(day))) ?? dayOf(start);
 }
 
 export const weekInMonth = (/** @type {number} */ time) => Math.ceil(new Date(time).getUTCDate() / 7);

@@ -36,14 +36,15 @@ function send(/** @type {string} */ operation, /** @type {Record<string, unknown
   const target = form;
   return command(operation, {calendar: form.calendar.id, ...fields}).then(
     (sharing) => set({sharing, address: '', error: ''}, target),
-    (failure) => set({error: fields.address && hasStatus(failure, 404) ? t('noColleague', fields.address) : failure.message}, target));
+    (failure) => set({error: fields.address && hasStatus(failure, 404) ? t('noColleague', fields.address) : t('notDone', failure.message)}, target));
 }
 
 function sharingView() {
   const {calendar, sharing, address, permission, error} = form;
   const submit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    send('share', {address: address.trim(), permission});
+    const name = address.trim();
+    send('share', {address: name.includes('@') ? name : calendar.owner.replace(/.*(?=@)/, () => name), permission});
   };
   const typed = (/** @type {string} */ text) => {
     lookUpContacts(text);
@@ -52,7 +53,7 @@ function sharingView() {
   return html`<dialog class="sharing" aria-labelledby="sharing-title" @close=${closeDialog}><form @submit=${submit}>
     <h2 id="sharing-title">${texts.shareNamed(calendarName(calendar))}</h2>
     <label>${t('colleague')}<input name="address" dir="ltr" inputmode="email" list="colleagues" autocomplete="off" required .value=${live(address)} @input=${withValue(typed)}></label>
-    <datalist id="colleagues">${suggestionsFor(address).map((each) => html`<option value=${each.email}>${clean(each.name)}</option>`)}</datalist>
+    <datalist id="colleagues">${suggestionsFor(address).filter((each) => !each.members && each.email !== calendar.owner).map((each) => html`<option value=${each.email}>${clean(each.name)}</option>`)}</datalist>
     <div class="line">${select('permission', t('access'), permission, Object.entries(texts.permissions), (value) => set({permission: value}))}<button class="first">${t('share')}</button></div>
     ${errorView(error)}
     ${sharing.grants.length ? html`<ul>${sharing.grants.map(grantView)}</ul>` : ''}

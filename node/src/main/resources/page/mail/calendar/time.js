@@ -35,5 +35,14 @@ export const isOnDay = (/** @type {Span} */ span, /** @type {number} */ day) => 
 /** Whether it is drawn across days, and not among the hours. */
 export const isLong = (/** @type {Span} */ {start, end, isAllDay}) => isAllDay || end - start >= DAY;
 
+/** Whether an end on the next day means no more than "after midnight". */
+export const isShort = (/** @type {{start: number, end: number}} */ {start, end}) => end - start <= DAY / 2;
+
+/** The end that a time of day means: on the day of the start, unless the event goes on past midnight. */
+export function endAt(/** @type {number} */ start, /** @type {number} */ clock) {
+  const end = dayOf(start) + clock - dayOf(clock);
+  return end < start && isShort({start, end: end + DAY}) ? end + DAY : end;
+}
+
 /** Swedish dates are written as in ISO 8601. */
 export const nowIn = (/** @type {string} */ timeZone) => parse(new Date().toLocaleString('sv', {timeZone}).replace(' ', 'T'));

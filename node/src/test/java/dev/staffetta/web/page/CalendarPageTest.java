@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.groupware.Edit;
+import dev.staffetta.ports.groupware.GroupwareAccount;
 import dev.staffetta.ports.groupware.Rooms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -386,6 +390,128 @@ class CalendarPageTest {
     browser.see(".event[title^=Renamed][title$=Work]", "11:45 – 12:45");
   }
 
+  @Test
+  void theEditorKeepsWhatIsTypedAndRefusesWhatCannotBeMeant() throws IOException {
+    String user = PAGES.account("careful");
+    TestNode.await(
+        PAGES
+            .node(1)
+            .groupwareStore()
+            .write(
+                new AccountId(user),
+                List.of(
+                    card("ida", "EMAIL:ida@partner.example"),
+                    card("Hiking", "KIND:group\r\nMEMBER:urn:uuid:ida"))));
+    openWeek(user);
+    browser.pressKey("c");
+    browser.write("[name=attendee]", "bob@partner.example, carol@partner.example");
+    browser.click(".event-editor .ends button", "Cancel");
+    browser.see("dialog", "Discard your changes?");
+    browser.click("[aria-labelledby=question] button", "Cancel");
+    choose("room", "atrium@example.com");
+    browser.see(".obstacle", "too far ahead");
+    browser.see("[name=attendee]").sendKeys(Keys.TAB);
+    browser.see(".person", "carol@partner.example");
+    browser.write("[name=attendee]", "Hik");
+    browser.click(".offered li", "Group: 1 recipient");
+    browser.see(".person [title='ida@partner.example']");
+
+    fill("startTime", "23:00");
+    fill("endTime", "23:45");
+    assertThat(browser.see("[name=endDate]").getDomProperty("value")).isEqualTo("2047-03-04");
+    choose("frequency", "WEEKLY");
+    browser.click(".weekdays [aria-label=Friday]");
+    browser.click(".weekdays [aria-label=Monday]");
+    choose("ending", "until");
+    fill("until", "2047-03-07");
+    browser.click(".event-editor .ends .first");
+    browser.see(".event-editor .trouble", "before its first event");
+    browser.click(".event-editor .ends button", "Cancel");
+    confirm();
+
+    browser.click(".calendar-list button", "New calendar");
+    browser.write("dialog [name=name]", "  ");
+    browser.click("dialog .first");
+    browser.see("dialog .trouble", "Enter a name.");
+    browser.click("dialog button", "Cancel");
+    browser.click(".calendar-list li button");
+    browser.click("dialog button", "Share");
+    browser.write("[name=address]", "careful");
+    browser.click(".sharing .first");
+    browser.see(".sharing .trouble", "“" + user + "” is not an account that you can share with.");
+  }
+
+  @Test
+  void aSeriesNamesTheDaysOnWhichItsRoomIsTakenAndTheZoneOfItsRule() throws Exception {
+    String user = PAGES.account("serial");
+    LocalDate first = LocalDate.now(ZoneOffset.UTC).plusDays(30);
+    LocalDate third = first.plusWeeks(2);
+    String taken = DateTimeFormatter.ofPattern("'booked: 'd ").format(third);
+    PAGES.logIn(1, user);
+    create(
+        Map.of(
+            "title", "Rival",
+            "invite", List.of(Map.of("email", "atrium@example.com")),
+            "time", Map.of("start", third + "T06:00", "end", third + "T12:00")));
+    browser.click(".row a", "Accepted: Rival");
+    browser.run("location.hash = '#/calendar/day/" + first + "'");
+    browser.see(".calendar-list li");
+    browser.pressKey("c");
+    browser.write("[name=title]", "Sync");
+    choose("room", "atrium@example.com");
+    browser.see(".attendees li:last-child", "Free");
+    choose("frequency", "WEEKLY");
+    browser.see(".person .wrong", "Busy on other dates");
+    browser.see(".obstacle", taken);
+    choose("zone", "Europe/London");
+    browser.see(".obstacle", taken);
+    inspect("room-conflict");
+    browser.click(".event-editor .ends .first");
+    browser.click(".event[title*='room has declined']");
+    browser.see(".event-details .obstacle", taken);
+    browser.see(".event-details dd:nth-of-type(2)", "(Europe/London)");
+    inspect("room-conflict-details");
+
+    for (String scope : List.of("This event", "All events")) {
+      browser.click(".event-details button", "Edit");
+      browser.write("[name=description]", "For " + scope);
+      browser.click(".event-editor .ends .first");
+      browser.click("dialog label", scope);
+      assertThat(browser.see("[aria-labelledby=question]").getText().contains("own: Description"))
+          .isEqualTo(scope.equals("All events"));
+      confirm();
+      browser.run("location.hash = '#/calendar/day/" + first.plusWeeks(1) + "'");
+      browser.click(".event[title*=' " + first.plusWeeks(1).getDayOfMonth() + " ']");
+    }
+    browser.see(".event-details .text", "For All events");
+    browser.pressKey(Keys.ESCAPE);
+
+    browser.click(".sections a", "Mail");
+    receive(
+        user,
+        "REQUEST",
+        event("Call", "05T190000", "05T200000", "RRULE:FREQ=WEEKLY;BYDAY=TU")
+            .replaceAll("(DTSTART|DTEND):", "$1;TZID=America/New_York:"));
+    browser.see(".invitation dd", "Wed");
+    browser.see(".invitation dd", "Tue · 19:00 (America/New York)");
+  }
+
+  private static Edit card(String name, String lines) {
+    return GroupwareAccount.put(
+        GroupwareAccount.BOOK,
+        name,
+        "BEGIN:VCARD\r\nVERSION:4.0\r\nUID:%1$s\r\nFN:%1$s\r\n%2$s\r\nEND:VCARD\r\n"
+            .formatted(name, lines));
+  }
+
+  /** What typing into a date or time field does depends on the machine's locale. */
+  private void fill(String name, String value) {
+    browser.run(
+        "arguments[0].value = arguments[1]; arguments[0].dispatchEvent(new Event('change'))",
+        browser.see("[name=" + name + "]"),
+        value);
+  }
+
   private void openWeek(String user) {
     PAGES.logIn(1, user);
     browser.click(".sections a", "Calendar");
@@ -396,9 +522,12 @@ class CalendarPageTest {
 
   /** The page learns of this event only by push. Its times are in UTC. */
   private void createElsewhere(String title, String start, String end) {
-    Map<String, ?> changes =
+    create(
         Map.of(
-            "title", title, "reminders", List.of(10), "time", Map.of("start", start, "end", end));
+            "title", title, "reminders", List.of(10), "time", Map.of("start", start, "end", end)));
+  }
+
+  private void create(Map<String, ?> changes) {
     assertThat(
             browser.runLong(
                 """
