@@ -32,7 +32,14 @@ async function getCards(/** @type {string} */ accountId, /** @type {string[]} */
 
 /** Asks for a name; with a value, to rename. */
 const askName = (/** @type {string} */ title, /** @type {string} */ value, /** @type {(name: string) => Promise<unknown>} */ run) =>
-  begin({title, button: t(value ? 'rename' : 'make'), fields: [{name: 'name', label: t('name'), value}], run: ({name}) => run(name.trim())});
+  begin({title, button: t(value ? 'rename' : 'make'), fields: [{name: 'name', label: t('name'), value}], run: ({name}) => run(requireName(name))});
+
+function requireName(/** @type {string} */ name) {
+  if (!name.trim()) {
+    throw new Error(texts.emptyName);
+  }
+  return name.trim();
+}
 
 const askToDelete = (/** @type {string} */ name, /** @type {string} */ text, /** @type {() => Promise<unknown>} */ run) =>
   begin({title: texts.deleteTitle.replace('{}', () => `\u2068${name}\u2069`), text, button: t('delete'), isDanger: true, run});
@@ -100,7 +107,7 @@ export function addToGroup(/** @type {string[]} */ ids, where = place()) {
     button: t('add'),
     fields: [{name: 'group', label: texts.group, options: [...groups, ['', texts.newGroup]]}, {name: 'name', label: t('name'), isShown: ({group}) => !group}],
     run: async ({group, name}) => {
-      await setMembership(group || await createCard(book, {kind: 'group', name: {full: name.trim()}}), ids, true, where);
+      await setMembership(group || await createCard(book, {kind: 'group', name: {full: requireName(name)}}), ids, true, where);
       return t('saved');
     },
   });
@@ -125,17 +132,26 @@ function throwUnless(/** @type {string} */ harmless, /** @type {Record<string, {
   }
 }
 
+/** A group only names its members, so whoever gets it without them sees it empty. */
+export async function transferGroup(/** @type {Card} */ group, where = place()) {
+  const [{ids}] = await call(['ContactCard/query', {accountId: where.accountId, filter: {inGroup: group.id}}]);
+  transfer([group.id], ids, where);
+}
+
 /** Moves within an account, and copies to another. */
-export function transfer(/** @type {string[]} */ all, {accountId} = place()) {
+export function transfer(/** @type {string[]} */ cards, /** @type {string[]} */ members = [], {accountId} = place()) {
   const books = writableBooks();
   begin({
     title: texts.transfer,
     button: t('save'),
-    fields: [{name: 'book', label: texts.book, options: books.map((book, index) => [String(index), `${t(book.accountId === accountId ? 'move' : 'copy')}: ${bookName(book)}`])}],
+    fields: [
+      {name: 'book', label: texts.book, options: books.map((book, index) => [String(index), `${t(book.accountId === accountId ? 'move' : 'copy')}: ${bookName(book)}`])},
+      {name: 'withMembers', label: `${texts.withMembers} (${formatCount(members.length)})`, type: 'checkbox', value: 'true', isShown: () => members.length > 0},
+    ],
     run: async (values) => {
       const book = books[Number(values.book)];
       let existing = 0;
-      for (const ids of batches(all)) {
+      for (const ids of batches(values.withMembers ? [...members, ...cards] : cards)) {
         const changes = Object.fromEntries(ids.map((id) => [id, {id, addressBookIds: {[book.id]: true}}]));
         const [{notCreated, notUpdated}] = await call(book.accountId === accountId
           ? ['ContactCard/set', {accountId, update: changes}]

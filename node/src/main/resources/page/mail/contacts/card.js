@@ -33,9 +33,18 @@ export const emailOf = (/** @type {Card} */ card) => String(entriesOf(card.email
 export const displayName = (/** @type {Card} */ card) => clean(String(card.name?.full || joinedName(card.name) || entriesOf(card.nicknames)[0]?.name
   || entriesOf(card.organizations)[0]?.name || emailOf(card) || entriesOf(card.phones)[0]?.number || ''));
 
+/** Whether it is exactly one address, as a message can be sent to. */
+export const isEmailAddress = (/** @type {string} */ text) => /^[^\s@,;:<>"()]+@[^\s@,;<>"().]+(?:\.[^\s@,;<>"().]+)*$/.test(clean(text));
+
 /** Only well-formed addresses, since a shared card must not add a second recipient. */
 export const recipientsOf = (/** @type {Card} */ card) => entriesOf(card.emails)
-  .map(({address}) => ({name: displayName(card), email: clean(String(address))})).filter(({email}) => /^[^\s@,;<>"]+@[^\s@,;<>"]+$/.test(email));
+  .map(({address}) => ({name: displayName(card), email: clean(String(address))})).filter(({email}) => isEmailAddress(email));
+
+/** A label that would not be read back as it is goes into quotes, as in CSV. */
+export const writeLabels = (/** @type {string[]} */ labels) => labels.map((each) => (/[,،"]|^\s|\s$/.test(each) ? `"${each.replaceAll('"', '""')}"` : each)).join(', ');
+
+export const readLabels = (/** @type {string} */ text) =>
+  [...text.matchAll(/\s*"((?:[^"]|"")*)"\s*(?=[,،]|$)|[^,،]+/g)].map(([plain, quoted]) => quoted?.replaceAll('""', '"') ?? plain.trim()).filter(Boolean);
 
 /** Remote photos are not loaded: their servers would learn who looks at them. */
 export const photoOf = (/** @type {Card} */ card) => entriesOf(card.media).find((each) => each.kind === 'photo' && each.blobId);

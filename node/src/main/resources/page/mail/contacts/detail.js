@@ -7,7 +7,7 @@ import {go, searchLink} from '../place.js';
 import {t} from '../texts.js';
 import {addToGroup, attempt, deleteCards, setMembership, transfer} from './actions.js';
 import {avatarView} from './avatar.js';
-import {addressLines, displayName, entriesOf, recipientsOf, textDatesOf} from './card.js';
+import {addressLines, displayName, entriesOf, isEmailAddress, recipientsOf, textDatesOf} from './card.js';
 import {occasionOf, openEditor, typeOf} from './editor.js';
 import {accountOf, bookName, bookOf, filePath, linkTo, mayWrite, page, place} from './model.js';
 import {textFor, texts} from './texts.js';
@@ -41,7 +41,8 @@ function fieldsView(/** @type {Card} */ card) {
   const compose = (/** @type {Entry} */ entry) => write({to: allWritten(recipientsOf({...card, emails: {entry}}))});
   const book = bookOf(card);
   return html`<dl class="card">
-    ${rows('emails', texts.email, (entry) => html`<button class="link" @click=${() => compose(entry)}>${entry.address}</button>`)}
+    ${rows('emails', texts.email, (entry) => (isEmailAddress(String(entry.address))
+      ? html`<button class="link" @click=${() => compose(entry)}>${entry.address}</button>` : html`<span class="wrong">${texts.invalidEmail}</span> ${entry.address}`))}
     ${rows('phones', texts.phone, ({number}) => html`<a dir="ltr" href="tel:${String(number).replace(/^tel:|\s/g, '')}">${String(number).replace(/^tel:/, '')}</a>`)}
     ${rows('addresses', texts.address, addressLines)}
     ${rows('links', texts.website, ({uri}) => linkView(uri))}
@@ -74,7 +75,7 @@ export function detailView() {
         ${iconButton('people', texts.addToGroup, () => addToGroup([card.id]))}` : ''}
       ${iconButton('move', texts.transfer, () => transfer([card.id]))}
       ${mail ? iconButton('search', texts.findMail, () => go(searchLink(mail))) : ''}
-      ${exportView(accountId, card.id)}
+      ${exportView(filePath(accountId, card.id))}
       ${mayWrite(card) ? iconButton('trash', t('delete'), () => deleteCards([card.id])) : ''}</div>
     <header>${avatarView(card, accountId)}<div class="grow"><h2 id="contact-name"><bdi>${displayName(card) || texts.unnamed}</bdi></h2>
       <p class="soft"><bdi>${work.join(' · ')}</bdi></p></div></header>
@@ -83,5 +84,5 @@ export function detailView() {
     ${fieldsView(card)}</section>`;
 }
 
-export const exportView = (/** @type {string} */ accountId, /** @type {string} */ id) =>
-  html`<a class="button export" download href=${filePath(accountId, id)} title=${texts.export} aria-label=${texts.export}>${icon('download')}</a>`;
+export const exportView = (/** @type {string} */ path) =>
+  html`<a class="button export" download href=${path} title=${texts.export} aria-label=${texts.export}>${icon('download')}</a>`;

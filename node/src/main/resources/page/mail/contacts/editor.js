@@ -8,7 +8,8 @@ import {reasonOf} from '../reach.js';
 import {t} from '../texts.js';
 import {attempt, createCard, setMembership} from './actions.js';
 import {avatarView} from './avatar.js';
-import {STREET_KINDS, addressLines, displayName, joinedName, partOf, patchBetween, photoOf, setPart, textDatesOf} from './card.js';
+import {STREET_KINDS, addressLines, displayName, isEmailAddress, joinedName, partOf, patchBetween, photoOf, readLabels, setPart, textDatesOf, writeLabels} from './card.js';
+import {fullNameAfter} from './full-name.js';
 import {bookName, linkTo, openGroup, place, writableBooks} from './model.js';
 import {textFor, texts} from './texts.js';
 
@@ -30,7 +31,10 @@ const CONTENT = {
   notes: (entry) => entry.note,
 };
 
-/** @type {{before: Card, card: Card, accountId: string, books: import('./model.js').Book[], book: number, isDirty: boolean, isBusy: boolean, error: string}} */
+/**
+ * `named` is the card as it was when it got its full name.
+ * @type {{before: Card, named: Card, card: Card, accountId: string, books: import('./model.js').Book[], book: number, isDirty: boolean, isBusy: boolean, error: string}}
+ */
 let form;
 
 const newId = () => `w${crypto.randomUUID().slice(0, 8)}`;
@@ -66,7 +70,7 @@ export function openEditor(/** @type {Card} */ before = {}) {
   }
   const books = writableBooks();
   if (books.length) {
-    form = {before, card, accountId, books, book: 0, isDirty: false, isBusy: false, error: ''};
+    form = {before, named: before, card, accountId, books, book: 0, isDirty: false, isBusy: false, error: ''};
     change({sheet: editorView});
   }
 }
@@ -99,7 +103,7 @@ async function save() {
   if (invalidDate) {
     throw new Error(texts.invalidDate);
   }
-  const invalidEmail = Object.entries(card.emails).find(([id, {address}]) => address !== before.emails?.[id]?.address && !/^[^@]+@./.test(address));
+  const invalidEmail = Object.entries(card.emails).find(([id, {address}]) => address !== before.emails?.[id]?.address && !isEmailAddress(address));
   if (invalidEmail) {
     throw new Error(`${texts.invalidEmail} ${invalidEmail[1].address}`);
   }
@@ -139,6 +143,7 @@ function removePhoto(/** @type {Card} */ card) {
 /** A handler that changes the card. */
 const editing = (/** @type {(value: string) => unknown} */ apply) => (/** @type {Event} */ event) => {
   apply(/** @type {HTMLInputElement} */ (event.target).value);
+  form.card.name.full = fullNameAfter(form.named, form.card);
   form.isDirty = true;
   change();
 };
@@ -155,10 +160,14 @@ const partField = (/** @type {string} */ key, /** @type {Entry} */ object, /** @
   if (object !== form.card.name && !object.components) {
     setPart(object, STREET_KINDS, object.full);
   }
-  const isCustom = object === form.card.name && hasCustomName(object);
   setPart(object, [kind], value ?? '');
-  object.full = isCustom ? object.full : (object === form.card.name && joinedName(object)) || undefined;
+  object.full = undefined;
 });
+
+function setFullName(/** @type {string} */ full) {
+  form.card.name.full = full || undefined;
+  form.named = structuredClone(form.card);
+}
 
 /** The key of the text that says what an entry is for; 'custom' if it has a label. */
 export const typeOf = (/** @type {Entry} */ entry) => (entry.label !== undefined ? 'custom'
@@ -224,7 +233,7 @@ function editorView() {
     whileBusy(save);
   };
   const picked = (/** @type {any} */ {target}) => target.files[0] && whileBusy(() => choosePhoto(target.files[0]).finally(() => (target.value = '')));
-  const setLabels = (text = '') => (card.keywords = Object.fromEntries(text.split(/[,،]/).map((label) => [label.trim(), true]).filter(([label]) => label)));
+  const setLabels = (text = '') => (card.keywords = Object.fromEntries(readLabels(text).map((label) => [label, true])));
   return html`<dialog class="contact-editor" aria-labelledby="contact-editor" ?data-unsaved=${form.isDirty} @cancel=${onEscape} @close=${onEscape}><form @submit=${submit}>
     <h2 id="contact-editor">${before.id ? texts.edit : texts.newContact}</h2>
     <div class="line">${avatarView(card, photoOf(card)?.blobId === photoOf(before)?.blobId ? accountId : account())}
@@ -232,7 +241,7 @@ function editorView() {
       ${photoOf(card) ? iconButton('trash', t('detach', texts.photo), editing(() => removePhoto(card))) : ''}</div>
     <div class="fields">${partField('given', card.name, 'given')}${partField('surname', card.name, 'surname')}</div>
     <details ?open=${hasCustomName(before.name)}><summary class="soft">${texts.moreNames}</summary><div class="fields">
-      <label class="whole">${texts.name}<input name="full" dir="auto" .value=${live(card.name.full ?? '')} @input=${editing((value) => (card.name.full = value || undefined))}></label>
+      <label class="whole">${texts.name}<input name="full" dir="auto" .value=${live(card.name.full ?? '')} @input=${editing(setFullName)}></label>
       ${partField('prefix', card.name, 'title')}${partField('middle', card.name, 'given2')}${partField('suffix', card.name, 'credential')}
       ${each('nicknames', (entry) => memberField('nickname', entry, 'name'))}</div></details>
     ${entriesView('emails', 'email', ['custom'], (entry) => memberField('email', entry, 'address', 'email'))}
@@ -243,7 +252,7 @@ function editorView() {
     ${entriesView('addresses', 'address', [], addressView)}
     ${entriesView('links', 'website', ['custom'], (entry) => memberField('website', entry, 'uri', 'url'))}
     ${each('anniversaries', dateView)}
-    ${field('labelList', Object.keys(card.keywords ?? {}).join(', '), setLabels)}
+    ${field('labelList', writeLabels(Object.keys(card.keywords ?? {})), setLabels)}
     ${each('notes', (entry) => html`<label>${texts.note}<textarea name="note" rows="3" dir="auto" .value=${entry.note ?? ''} @input=${editing((value) => (entry.note = value))}></textarea></label>`)}
     ${before.id || books.length < 2 ? '' : html`<label>${texts.book}<select @change=${editing((index) => (form.book = Number(index)))}>
       ${books.map((book, index) => html`<option value=${index}>${bookName(book)}</option>`)}</select></label>`}

@@ -10,7 +10,7 @@ import {displayName, emailOf, entriesOf} from './card.js';
 import {exportView} from './detail.js';
 import {openEditor} from './editor.js';
 import {openImport} from './import.js';
-import {ROW_HEIGHT, accountOf, bookName, linkTo, listedIds, loadRows, mayWrite, openBook, openGroup, page, place, showError, update, visibleRows} from './model.js';
+import {ROW_HEIGHT, accountOf, bookName, filePath, linkTo, listedIds, loadRows, mayWrite, openBook, openGroup, page, place, showError, update, visibleRows} from './model.js';
 import {formatCount, texts} from './texts.js';
 
 const SEARCH_DELAY_MS = 150;
@@ -98,15 +98,16 @@ function selectionView() {
 }
 
 function titleView() {
-  const [book, group, {kind, id}] = [openBook(), openGroup(), place()];
+  const [book, group, {accountId, kind, id}] = [openBook(), openGroup(), place()];
+  const file = book ? filePath(accountId, book.id) : filePath(accountId, 'all') + (kind === 'all' ? '' : `?${new URLSearchParams({[kind]: id})}`);
   return html`<h1 class="cut"><bdi>${book ? bookName(book) : group ? displayName(group) : kind === 'label' ? id : texts.all}</bdi></h1>
     <span class="number grow" role="status">${page.list ? formatCount(page.list.total) : ''}</span>
     ${group || kind === 'label' ? iconButton('sent', t('write'), () => actions.attempt(listedIds().then(actions.writeTo))) : ''}
-    ${group ? iconButton('move', texts.transfer, () => actions.transfer([group.id])) : ''}
+    ${group ? iconButton('move', texts.transfer, () => actions.attempt(actions.transferGroup(group))) : ''}
     ${group && mayWrite(group) ? [iconButton('write', t('rename'), () => actions.renameGroup(group)), iconButton('trash', t('delete'), () => actions.deleteGroup(group))] : ''}
     ${book && !book.myRights.mayWrite ? html`<span class="pill">${t('readOnly')}</span>` : ''}
     ${book?.myRights.mayShare ? [iconButton('people', t('share'), () => actions.shareBook(book)), iconButton('write', t('rename'), () => actions.renameBook(book))] : ''}
-    ${book ? exportView(book.accountId, book.id) : ''}
+    ${book || kind !== 'book' ? exportView(file) : ''}
     ${book?.myRights.mayDelete ? iconButton('trash', t('delete'), () => actions.deleteBook(book)) : ''}`;
 }
 
@@ -121,5 +122,6 @@ export const listView = () => html`<div class="list"><header>
       <button class="plain only-icon menu" aria-label=${texts.newContact} @click=${() => openEditor()}>${icon('add')}</button></div>
     <div class="title">${page.selected.size ? selectionView() : titleView()}</div></header>
   ${page.error ? html`<p class="wrong pad" role="alert">${page.error} <button class="link" @click=${() => dispatchEvent(new Event('changed'))}>${t('retry')}</button></p>` : ''}
+  ${page.unsharedMembers ? html`<p class="soft small pad unshared">${texts.unsharedMembers}: ${formatCount(page.unsharedMembers)}</p>` : ''}
   ${page.list?.total === 0 ? emptyView() : html`<div class="contact-rows" tabindex="0" role="group" aria-label=${t('contacts')} aria-busy=${!page.list} @scroll=${followScroll}>
     <ul .style=${`height: ${(page.list?.total ?? 0) * ROW_HEIGHT}px`}>${repeat(page.list ? visibleRows() : [0, 1, 2], (/** @type {number} */ index) => page.list?.rows.get(index)?.id ?? index, rowView)}</ul></div>`}</div>`;

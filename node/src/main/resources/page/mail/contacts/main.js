@@ -12,7 +12,7 @@ import {detailView} from './detail.js';
 import {openEditor} from './editor.js';
 import {openImport} from './import.js';
 import {followScroll, listView, resetList, scroller, selectRows, step, toggle} from './list.js';
-import {accountOf, bookName, linkTo, loadAccount, loadCard, loadRows, mayWrite, page, place, showError, update} from './model.js';
+import {accountOf, bookName, linkTo, loadAccount, loadCard, loadPlace, loadRows, mayWrite, page, place, showError, update} from './model.js';
 import {loadTexts, texts} from './texts.js';
 
 const style = new Promise((onload, onerror) => {
@@ -35,7 +35,7 @@ export async function arrive() {
   if (shownList !== linkTo()) {
     shownList = linkTo();
     resetList();
-    update({list: null, open: null});
+    update({list: null, open: null, unsharedMembers: 0});
     await refresh();
   } else {
     await loadCard().catch(showError);
@@ -53,8 +53,8 @@ export async function refresh() {
   }
   await refreshSession().catch(() => {});
   const {accountId} = place();
-  const loading = Promise.all([loadRows(true), loadAccount(accountId), loadCard()]).catch(showError);
-  accountsWith(CONTACTS).filter(({id}) => id !== accountId).forEach(({id}) => loadAccount(id).catch(() => {}));
+  const loading = Promise.all([loadRows(true), loadPlace(), loadCard()]).catch((failure) => showError(failure, accountId));
+  accountsWith(CONTACTS).filter(({id}) => id !== accountId).forEach(({id}) => loadAccount(id).catch((failure) => showError(failure, id)));
   await loading;
 }
 
@@ -77,7 +77,7 @@ export const sidebar = () => html`
   <div class="contact-commands"><button class="plain soft" @click=${addGroup}>${icon('add')} ${texts.newGroup}</button>
     <button class="plain soft" @click=${addBook}>${icon('add')} ${texts.newBook}</button>
     <button class="plain soft" @click=${openImport}>${icon('drafts')} ${texts.import}</button></div>
-  ${accountsWith(CONTACTS).filter(({id}) => id !== account()).map(({id, name}) => html`<div class="shared"><bdi class="contact-owner cut soft small">${name}</bdi>${accountView(id)}</div>`)}`;
+  ${accountsWith(CONTACTS).filter(({id}) => id !== account() && accountOf(id).books.length).map(({id, name}) => html`<div class="shared"><bdi class="contact-owner cut soft small">${name}</bdi>${accountView(id)}</div>`)}`;
 
 /** A key may come before the highlighted contact has loaded. */
 async function onHighlighted(/** @type {(card: import('./card.js').Card) => void} */ run) {

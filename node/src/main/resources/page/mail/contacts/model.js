@@ -1,8 +1,9 @@
 // What the contacts page knows. Its address is #/contacts/ACCOUNT/SCOPE/CARD, and only the rows near the screen are loaded.
+import {notify} from '../../parts/notice.js';
 import {change} from '../../parts/state.js';
 import {clean} from '../addresses.js';
-import {CONTACTS, CONTACT_QUERIES, account, accountsWith, call, capability, from} from '../jmap.js';
-import {here} from '../place.js';
+import {CONTACTS, CONTACT_QUERIES, Refused, account, accountsWith, call, capability, from} from '../jmap.js';
+import {go, here} from '../place.js';
 import {reasonOf} from '../reach.js';
 import {t} from '../texts.js';
 import {texts} from './texts.js';
@@ -29,6 +30,8 @@ export const page = {
   selected: new Set(),
   search: '',
   firstRow: 0,
+  /** How many members of the open group are outside its shared address book. */
+  unsharedMembers: 0,
   error: '',
 };
 
@@ -37,7 +40,25 @@ export function update(/** @type {Partial<typeof page>} */ changes) {
   change();
 }
 
-export const showError = (/** @type {Error} */ failure) => update({error: reasonOf(failure)});
+/** A colleague's account is refused once none of its address books is shared any more. */
+export function showError(/** @type {Error} */ failure, accountId = place().accountId) {
+  const isRevoked = accountId !== account() && failure instanceof Refused && ['accountNotFound', 'accountNotSupportedByMethod'].includes(failure.type);
+  if (isRevoked) {
+    page.accounts.delete(accountId);
+    change();
+  }
+  if (here().section === 'contacts' && accountId === place().accountId) {
+    isRevoked ? leaveBook() : update({error: reasonOf(failure)});
+  }
+}
+
+function leaveBook() {
+  if (place().accountId !== account()) {
+    change({sheet: null, question: null});
+    notify(texts.bookGone);
+  }
+  go(linkTo('', 'all', account()), false);
+}
 
 /** A scope is `all`, or `book:`, `group:` or `label:` and its id. */
 export function place() {
@@ -69,7 +90,33 @@ export function writableBooks() {
   return [...new Set(all)].flatMap((book) => (book?.myRights.mayWrite ? book : []));
 }
 
-/** Groups and labels are read again only if a card has changed. */
+/** Loads the open account, and leaves an address book that is gone. */
+export async function loadPlace() {
+  const [list, {accountId, kind, id}, known] = [linkTo(), place(), openGroup()];
+  const bookId = kind === 'book' ? id : known && bookOf(known)?.id;
+  const books = await loadAccount(accountId);
+  if (list !== linkTo()) {
+    return;
+  }
+  const group = openGroup();
+  if (bookId && !group && !books.some((book) => book.id === bookId)) {
+    leaveBook();
+    return;
+  }
+  const count = group ? await countUnsharedMembers(accountId, group) : 0;
+  if (list === linkTo()) {
+    update({unsharedMembers: count});
+  }
+}
+
+/** @returns {Promise<number>} */
+async function countUnsharedMembers(/** @type {string} */ accountId, /** @type {Card} */ group) {
+  const book = bookOf(group);
+  const filter = {operator: 'AND', conditions: [{inGroup: group.id}, {operator: 'NOT', conditions: [{inAddressBook: book?.id}]}]};
+  return book?.shareWith ? (await call(['ContactCard/query', {accountId, filter, limit: 0, calculateTotal: true}]))[0].total : 0;
+}
+
+/** Groups and labels are read again only if a card has changed. @returns {Promise<Book[]>} */
 export async function loadAccount(/** @type {string} */ accountId) {
   const [{list}, {state}] = await call(['AddressBook/get', {accountId}], ['ContactCard/get', {accountId, ids: []}]);
   const books = list.map((/** @type {Book} */ book) => ({...book, accountId}));
@@ -84,6 +131,7 @@ export async function loadAccount(/** @type {string} */ accountId) {
     page.accounts.set(accountId, {...accountOf(accountId), groups: groups.list, labels: keywords, state});
     change();
   }
+  return books;
 }
 
 /** The arguments of the query behind the list. */
@@ -107,6 +155,7 @@ let isStale = false;
 
 /** Loads the rows on the screen unless they are there. One request runs at a time, for where the list is by then. */
 export function loadRows(hasChanged = false) {
+  const {accountId} = place();
   isStale ||= hasChanged;
   loading = loading.then(async () => {
     if (!isStale && isListCurrent() && visibleRows().every((index) => page.list?.rows.has(index))) {
@@ -122,7 +171,7 @@ export function loadRows(hasChanged = false) {
     if (key === JSON.stringify(query())) {
       update({error: '', list: {key, total, rows: new Map(list.map((/** @type {Card} */ card) => [position + ids.indexOf(card.id), card]))}});
     }
-  }).catch(showError);
+  }).catch((failure) => showError(failure, accountId));
   return loading;
 }
 

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.staffetta.model.AccountId;
 import dev.staffetta.node.TestNode;
+import dev.staffetta.ports.groupware.CollectionId;
+import dev.staffetta.ports.groupware.CollectionKind;
+import dev.staffetta.ports.groupware.Groupware;
 import dev.staffetta.ports.groupware.GroupwareAccount;
+import dev.staffetta.ports.groupware.Permission;
 import dev.staffetta.vcard.SampleCards;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,11 +85,7 @@ class ContactsPageTest {
     browser().click("dialog .first");
     browser().see(".contact h2", "Dr. Zoë van der Meer");
     await("document.querySelector('.contact img').naturalWidth > 1");
-    assertThat(
-            (String)
-                browser()
-                    .runLong(
-                        "fetch(document.querySelector('.contact .export').href).then(r => r.text()).then(arguments[0])"))
+    assertThat(export(".contact"))
         .contains(
             "N:van der Meer;Zoë;;Dr.;",
             "item3.X-ABADR:it",
@@ -215,6 +215,105 @@ class ContactsPageTest {
     browser().click(".title [aria-label=Delete]");
     browser().click("dialog .first");
     browser().see(".title .number", "6");
+  }
+
+  @Test
+  void anImportedContactIsRenamedLabelledAndExported() throws Exception {
+    openContacts(PAGES.account("renamer"));
+    importFile(
+        "Title,First Name,Last Name,Labels\nMr.,Tom,Typo,\"Rossi, Bianchi & Co ::: Work\"\n,Una,Other,\n",
+        "Imported: 2");
+    browser().click(ROW, "Tom Typo");
+    browser().click(".contact button", "Edit");
+    browser().write("[name=surname]", "Tipo");
+    browser().see("[name=labelList]").sendKeys(Keys.END, ", Friends");
+    browser().write("[name=email]", "tom tipo@example.net");
+    browser().press(Keys.ENTER);
+    browser().see("dialog [role=alert]", "This is not an email address");
+    browser().write("[name=email]", "tom@example.net");
+    browser().press(Keys.ENTER);
+    browser().see(ROW, "Tom Tipo");
+    assertThat(export(".title"))
+        .contains("FN:Tom Tipo", "FN:Una Other", "Rossi\\, Bianchi & Co", "Friends");
+    browser().click(".folders a", "Rossi, Bianchi & Co");
+    browser().see(".title h1", "Rossi");
+    assertThat(export(".title")).contains("FN:Tom Tipo").doesNotContain("Una");
+  }
+
+  @Test
+  void aGroupIsSharedWithItsMembersUntilItsAddressBookIsRevoked() throws Exception {
+    String owner = PAGES.account("guide");
+    String colleague = PAGES.account("hiker");
+    openContacts(owner);
+    importFile(SampleCards.APPLE + SampleCards.APPLE_GROUP + SampleCards.ANDROID, "Imported: 3");
+    browser().click(".folders button", "New address book");
+    browser().write("dialog input", " ");
+    browser().click("dialog .first");
+    browser().see("dialog .trouble", "Enter a name.");
+    browser().write("dialog input", "Club");
+    browser().click("dialog .first");
+    browser().see(".title h1", "Club");
+    browser().click(".title [aria-label=Share]");
+    browser().write("dialog input", colleague);
+    browser().click("dialog .first");
+    browser().see("dialog li", colleague);
+    browser().click("dialog button", "Close");
+
+    browser().click(".folders a", "Crew");
+    browser().see(".title h1", "Crew");
+    assertThat(export(".title").split("BEGIN:VCARD", -1))
+        .hasSize(3)
+        .anyMatch(card -> card.contains("Zoë"));
+    browser().click(".title [aria-label='Move or copy']");
+    browser().see("dialog select").findElement(By.xpath("option[.='Move: Club']")).click();
+    browser().click("dialog label", "Also the contacts in this group (1)");
+    browser().click("dialog .first");
+    browser().see(".unshared", ": 1");
+    inspect("unshared");
+    browser().click(".title [aria-label='Move or copy']");
+    browser().see("[name=withMembers]:checked");
+    inspect("move-group");
+    browser().click("dialog .first");
+    browser().seeNo(".unshared", "");
+
+    Groupware groupware = PAGES.node(1).mail().groupware();
+    AccountId user = new AccountId(owner);
+    AccountId reader = new AccountId(colleague);
+    CollectionId club =
+        TestNode.await(groupware.home(reader, user))
+            .ofKind(CollectionKind.ADDRESS_BOOK)
+            .get(0)
+            .id();
+    CollectionId other = new CollectionId(user, GroupwareAccount.BOOK);
+    TestNode.await(groupware.share(user, other, reader, Permission.READ));
+    openContacts(colleague);
+    browser().click(".shared a", "Club");
+    browser().see(".title h1", "Club");
+    browser().click(".shared a", "Crew");
+    browser().see(".title h1", "Crew");
+    browser().click(ROW, "Zoë");
+    browser().see(".contact h2", "Zoë");
+    TestNode.await(groupware.share(user, club, reader, Permission.NONE));
+    browser().see(".notice", "no longer shared with you");
+    browser().seeNo(".shared a", "Club");
+
+    browser().click(".shared a", "Contacts");
+    browser().see(".title", "Read-only");
+    browser().click(ROW);
+    browser().see(".contact h2");
+    TestNode.await(groupware.share(user, other, reader, Permission.NONE));
+    browser().see(".title h1", "All contacts");
+    browser().see(".empty", "no contacts here yet");
+    browser().seeNo(".shared", owner);
+    assertThat(browser().all(".contacts [role=alert], .contact h2")).isEmpty();
+  }
+
+  private static String export(String place) {
+    return (String)
+        browser()
+            .runLong(
+                "fetch(arguments[0].href).then(r => r.text()).then(arguments[1])",
+                browser().see(place + " .export"));
   }
 
   private static Browser browser() {
