@@ -107,7 +107,16 @@ class CalendarRouteTest {
             + file("UID:c\\nDTSTART:20470305")
             + "'";
     List<String> forbidden =
-        List.of("save", "delete", "create", "import", "share", "sharing", "publish", "unpublish");
+        List.of(
+            "save",
+            "delete",
+            "create",
+            "import",
+            "check-rooms",
+            "share",
+            "sharing",
+            "publish",
+            "unpublish");
     for (String operation : forbidden) {
       assertThat(send(reader, operation, fields).statusCode()).as(operation).isEqualTo(403);
     }
