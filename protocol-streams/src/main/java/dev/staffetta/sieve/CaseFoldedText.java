@@ -34,6 +34,10 @@ final class CaseFoldedText {
     return originalOffsets.map(offsets -> offsets[at]).orElse(at);
   }
 
+  boolean isBetweenCharacters(int at) {
+    return at == 0 || origin(at) != origin(at - 1);
+  }
+
   /** Returns the offset of the next character. For most comparators each octet is a character. */
   int afterCharacter(int at) {
     int next = at + 1;

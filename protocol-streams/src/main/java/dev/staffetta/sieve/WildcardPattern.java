@@ -83,7 +83,9 @@ final class WildcardPattern {
     String afterAny = "";
     while (element < pattern.length || at < length) {
       run.chargeOctets(1);
-      if (element < pattern.length && pattern[element] == ANY_SEQUENCE) {
+      // A literal must not end inside a decomposed character.
+      boolean mayBeWildcard = element < pattern.length && text.isBetweenCharacters(at);
+      if (mayBeWildcard && pattern[element] == ANY_SEQUENCE) {
         from[element] = at;
         if (element == pattern.length - 1) {
           at = length;
@@ -91,7 +93,7 @@ final class WildcardPattern {
         to[element] = at;
         lastAny = element++;
         afterAny = literalPrefix(element);
-      } else if (element < pattern.length && at < length && pattern[element] == ANY_CHARACTER) {
+      } else if (mayBeWildcard && at < length && pattern[element] == ANY_CHARACTER) {
         from[element] = at;
         at = text.afterCharacter(at);
         to[element++] = at;
