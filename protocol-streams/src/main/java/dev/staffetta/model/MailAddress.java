@@ -28,20 +28,21 @@ public record MailAddress(String localPart, String domain) {
    */
   @Override
   public String toString() {
-    return quoteIfNeeded(localPart) + "@" + domain;
+    boolean hasMisplacedDot =
+        localPart.isEmpty()
+            || localPart.startsWith(".")
+            || localPart.endsWith(".")
+            || localPart.contains("..");
+    return (hasMisplacedDot ? quoted(localPart) : quoteSpecials(localPart)) + "@" + domain;
   }
 
-  /** A local part as it is written before the {@code @}. */
-  public static String quoteIfNeeded(String localPart) {
-    boolean isDotString =
-        !localPart.isEmpty()
-            && !localPart.startsWith(".")
-            && !localPart.endsWith(".")
-            && !localPart.contains("..")
-            && localPart.chars().allMatch(MailAddress::isAtextOrDot);
-    return isDotString
-        ? localPart
-        : "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  /** Quotes a local part that has a space or a special character. Its dots may be anywhere. */
+  public static String quoteSpecials(String localPart) {
+    return localPart.chars().allMatch(MailAddress::isAtextOrDot) ? localPart : quoted(localPart);
+  }
+
+  private static String quoted(String localPart) {
+    return "\"" + localPart.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
   /** RFC 5322 3.2.3, with the non-ASCII characters of RFC 6531 3.3. */

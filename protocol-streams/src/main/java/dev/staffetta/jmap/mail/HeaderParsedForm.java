@@ -144,7 +144,7 @@ enum HeaderParsedForm {
     ObjectNode json = JmapJson.object();
     json.put("name", address.name().map(HeaderParsedForm::text).orElse(null));
     return json.put(
-        "email", host.isEmpty() ? mailbox : MailAddress.quoteIfNeeded(mailbox) + "@" + host);
+        "email", host.isEmpty() ? mailbox : MailAddress.quoteSpecials(mailbox) + "@" + host);
   }
 
   private static ArrayNode groups(List<HeaderAddress> addresses) {
