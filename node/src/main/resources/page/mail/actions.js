@@ -1,7 +1,7 @@
 import {begin} from '../parts/dialog.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {runJob, store} from './bulk.js';
+import {runJob, store, whileBusy} from './bulk.js';
 import {currentDraftId} from './draft-server.js';
 import {copyJob, expungeJob, moveAcrossJob, moveJob, sourcesOf} from './filing.js';
 import {canMatchIn} from './filter.js';
@@ -11,7 +11,7 @@ import {loadRows} from './mails.js';
 import {go, here, threadLink} from './place.js';
 import {isOffline, reasonOf} from './reach.js';
 import {isLimitedTo, scopeHere} from './scope.js';
-import {selectedRows} from './selection.js';
+import {pruneSelection, selectedRows} from './selection.js';
 import {mayFileAs, mayHere, mayOn} from './sharing/rights.js';
 import {t} from './texts.js';
 
@@ -51,7 +51,7 @@ const idsOf = (/** @type {Row[]} */ rows) => mailsOf(rows).map(({id}) => current
 
 /** Empties the open folder, after asking. Mail that arrives after the question stays. */
 export async function empty(/** @type {Mailbox} */ folder) {
-  const rows = await loadRows(Infinity).catch(failed);
+  const rows = await whileBusy(loadRows(Infinity)).catch(failed);
   if (rows?.length) {
     confirmExpunge(rows, t('emptyFolder', nameOf(folder)), t('emptyFolderText', mailsOf(rows).length), t('empty'));
   }
@@ -122,8 +122,8 @@ export async function moveInto(rows, to, {text = (count) => t('moved', count, na
   hide(rows, isAcross ? [] : [to.id]);
   await runJob({
     ...job,
-    report: async (count) => [...await job.report(count), await remark?.().catch(() => '') ?? ''],
-    undo: mayUndo ? {...job.undo, report: async (count) => (await undoAlso?.(), job.undo.report(count))} : undefined,
+    report: async (count) => [...await job.report(count), count ? await remark?.().catch(() => '') ?? '' : ''],
+    undo: mayUndo ? {...job.undo, finish: () => Promise.all([job.undo.finish?.(), undoAlso?.()])} : undefined,
   });
 }
 
@@ -161,7 +161,7 @@ export async function mark(/** @type {Mail[]} */ mails, /** @type {string} */ ke
   for (const mail of others) {
     isOn ? (mail.keywords[keyword] = true) : delete mail.keywords[keyword];
   }
-  change();
+  pruneSelection();
   const [{accountId}] = others;
   const changes = (/** @type {Mail[]} */ some) => some.map((mail) => /** @type {[Mail, object]} */ ([mail, {[`keywords/${keyword}`]: isOn || null}]));
   if (isOffline() && accountId === account()) {

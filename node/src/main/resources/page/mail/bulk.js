@@ -1,69 +1,90 @@
 // Changes any number of messages: one job after the other, in batches, with progress, and with the server's result at the end.
-import {notify} from '../parts/notice.js';
+import {notify, reportFailure} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
-import {Refused, batches, call} from './jmap.js';
+import {Refused, batchSize, batches, call} from './jmap.js';
 import {reasonOf} from './reach.js';
 import {t} from './texts.js';
 
 /**
  * @typedef {import('./mails.js').Mail} Mail
+ * @typedef {import('../parts/notice.js').Notice} Notice
  * @typedef {(count: number) => void} Tally adds to the number of messages that the server has changed
  *
  * @typedef {object} Job
  * @property {string} accountId
  * @property {() => string[]} ids asked when the job's turn has come
  * @property {(mails: Mail[], tally: Tally) => Promise<unknown>} step changes a batch, which has just been read from the server
- * @property {(count: number) => string[] | Promise<string[]>} report the sentences that say what was done
+ * @property {(() => Promise<unknown>)=} finish after the last batch
+ * @property {(count: number) => string[] | Promise<string[]>} report a sentence with the count, and any others
  * @property {Job=} undo takes back the part that was done
  */
 
 let queue = Promise.resolve();
 
-/** Never fails: the notice says what happened. Undo is offered from the start, and stops the job. */
+/**
+ * Shows that webmail is working, and has the browser ask before the page is left meanwhile.
+ * @template T
+ * @param {Promise<T>} work
+ * @param {() => Notice} notice the busy notice, which the work may replace
+ */
+async function guarded(work, notice) {
+  change({jobs: state.jobs + 1});
+  try {
+    return await work;
+  } finally {
+    change({jobs: state.jobs - 1, notice: state.notice === notice() ? null : state.notice});
+  }
+}
+
+/** For what an action has to load before it begins. @type {<T>(work: Promise<T>) => Promise<T>} */
+export function whileBusy(work) {
+  const notice = notify(t('working'), undefined, undefined, 'busy');
+  return guarded(work, () => notice);
+}
+
+/** Never fails: a notice says what happened. Undo is offered from the start, and stops the job. */
 export function runJob(/** @type {Job} */ job, isUndo = false) {
   let isStopped = false;
   const {undo} = job;
-  const takeBack = undo && (() => {
-    isStopped = true;
-    runJob(undo, true);
-  });
-  let notice = notify(t('working'), undo && t('undo'), takeBack, 'busy');
+  const way = undo && {
+    action: t('undo'),
+    run: () => {
+      isStopped = true;
+      runJob(undo, true);
+    },
+  };
+  let notice = notify(t('working'), way?.action, way?.run, 'busy');
   const run = async () => {
     const ids = job.ids();
     let [done, finished] = [0, 0];
-    /** @type {string[]} */
-    let trouble = [];
+    const report = async () => (await job.report(done)).slice(done || isUndo ? 0 : 1);
     try {
       for (const batch of batches(ids)) {
         if (isStopped) {
           return;
         }
         if (finished && state.notice === notice) {
-          notice = notify(t('progress', finished, ids.length), undo && t('undo'), takeBack, 'busy');
+          notice = notify(t('progress', finished, ids.length), way?.action, way?.run, 'busy');
         }
         await job.step(await currentMails(job.accountId, batch), (count) => (done += count));
         finished += batch.length;
       }
+      await job.finish?.();
     } catch (failure) {
       // After a lost answer or a server error, the batch may have been changed all the same.
       const isCertain = failure instanceof Refused && !/^(?:5|server)/.test(failure.type);
-      trouble = [t('stopped', ids.length - done, reasonOf(/** @type {Error} */ (failure))), isCertain ? '' : t('perhapsDone')];
-    }
-    const skipped = trouble.length || isUndo ? 0 : ids.length - done;
-    const text = sentences([...(done || !(skipped || trouble.length) ? await job.report(done) : []), skipped ? t('skipped', skipped) : '', ...trouble]);
-    // A later action's notice stays, with its Undo, unless this one has failed.
-    if (isStopped || !state.isIn || (!trouble.length && state.notice && state.notice !== notice)) {
+      const text = sentences([...await report(), t('stopped', ids.length - done, reasonOf(/** @type {Error} */ (failure))), isCertain ? '' : t('perhapsDone')]);
+      isStopped || reportFailure({text, ...(isUndo ? {action: t('retry'), run: () => runJob(job, true)} : way)});
       return;
     }
-    const again = isUndo && trouble.length ? () => runJob(job, true) : undefined;
-    const offered = again ?? (done || trouble.length ? takeBack : undefined);
-    notify(text, offered && t(again ? 'retry' : 'undo'), offered, trouble.length || ids.length > batches(ids)[0]?.length ? 'lasting' : undefined);
+    const text = sentences([...await report(), done < ids.length && !isUndo ? t('skipped', ids.length - done) : '']);
+    const isLong = ids.length > batchSize();
+    // A later action's notice stays, with its Undo.
+    if (!isStopped && state.isIn && (!state.notice || state.notice === notice)) {
+      notify(text, done ? way?.action : undefined, done ? way?.run : undefined, isLong ? 'lasting' : undefined);
+    }
   };
-  change({jobs: state.jobs + 1});
-  queue = queue.then(run).catch((failure) => void notify(t('notDone', reasonOf(failure)))).finally(() => {
-    change({jobs: state.jobs - 1});
-    dispatchEvent(new Event('changed'));
-  });
+  queue = guarded(queue.then(run), () => notice).catch((failure) => void notify(t('notDone', reasonOf(failure)))).then(() => void dispatchEvent(new Event('changed')));
   return queue;
 }
 

@@ -10,7 +10,7 @@ import {answeredView, folderLabels, hueOf, letterOf, toolsView} from './list.js'
 import {folderOf} from './mailboxes.js';
 import {dateOf, readOpened} from './mails.js';
 import {go, here, threadLink} from './place.js';
-import {printOnly} from './print.js';
+import {preparePrinting, printOnly} from './print.js';
 import {answer, forward, forwardAsAttachment, resume} from './reply.js';
 import {isOwn} from './senders.js';
 import {isShared, mayHere} from './sharing/rights.js';
@@ -19,11 +19,10 @@ import {cancel, reportNotCanceled, scheduleOf} from './submissions.js';
 import {longTime, briefTime, t} from './texts.js';
 import {unsubscribeView} from './unsubscribe.js';
 
+preparePrinting();
+
 /** The letters of a conversation, from the first to the last. */
 export function conversationView(/** @type {any} */ {thread}) {
-  if (!thread) {
-    return html`<main class="conversation none"><p class="soft">${t('chooseOne')}<br><span class="small">${t('keysHint')}</span></p></main>`;
-  }
   const subject = clean(thread.mails[0]?.subject);
   return html`<main class="conversation" tabindex="0" @filled=${keepAnchor}>
     <div class="tools" role="toolbar" aria-label=${t('conversation')}>
@@ -214,9 +213,6 @@ function verdictView(/** @type {any} */ mail) {
   ])[['verified', 'failed', 'unverified', 'submitted'].indexOf(status)];
   return html`<span class="pill ${look}" title=${why}>${text}</span>`;
 }
-
-/** The last letter that is no draft: what keys answer. */
-export const lastLetter = () => state.thread?.mails.findLast((/** @type {any} */ mail) => !mail.keywords.$draft && mail.bodyValues);
 
 /** The conversation was looked at: nothing of it is new any more. */
 export const sawThread = () => mark(state.thread.mails.filter((/** @type {any} */ mail) => state.thread.opened.has(mail.id)), '$seen', true);

@@ -46,7 +46,8 @@ export async function logOut() {
     await Promise.race([saveAll(), new Promise((resolve) => setTimeout(resolve, SAVE_TIMEOUT_MS))]);
   }
   const run = () => endSession().catch((failure) => notify(t('notDone', reasonOf(failure))));
-  hasUnsavedDrafts() ? begin({title: t('logOut'), text: t('logOutUnsaved'), button: t('logOutAnyway'), isDanger: true, run}) : await run();
+  const text = [state.jobs && t('logOutWorking'), hasUnsavedDrafts() && t('logOutUnsaved')].filter(Boolean).join(' ');
+  text ? begin({title: t('logOut'), text, button: t('logOutAnyway'), isDanger: true, run}) : await run();
 }
 
 async function endSession() {

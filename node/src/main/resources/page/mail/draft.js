@@ -1,6 +1,7 @@
 // Opens, edits, closes and discards the message in the compose form.
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
+import {decoded} from '../parts/text.js';
 import {inTurn, keep, markEdited, save, saveAll, saveLater, track, untrack} from './autosave.js';
 import {refreshContacts} from './contacts.js';
 import {destroyDraft, newId, ownFiles} from './draft-server.js';
@@ -71,6 +72,19 @@ export function write({text = '', ...given} = {}) {
       hadFocus && focusOn('.editor');
     }
   }, () => {});
+}
+
+/**
+ * Begins the message that a mailto: URL describes (RFC 6068).
+ * @param {string} link
+ * @param {Partial<Content>=} about such as its sender
+ */
+export function writeTo(link, about) {
+  // A plus sign is not a space here.
+  const {pathname, searchParams} = new URL(link.replaceAll('+', '%2B'));
+  const field = (/** @type {string} */ name) => [...searchParams].filter(([key]) => key.toLowerCase() === name).map(([, value]) => value);
+  const list = (/** @type {string[]} */ addresses) => addresses.filter(Boolean).join(', ');
+  write({...about, to: list([decoded(pathname), ...field('to')]), cc: list(field('cc')), bcc: list(field('bcc')), subject: field('subject')[0] ?? '', text: field('body')[0] ?? ''});
 }
 
 /** A new draft of this tab. @returns {Letter} */

@@ -3,6 +3,7 @@ import {state} from '../parts/state.js';
 import {decoded} from '../parts/text.js';
 import {abandonDrafts, trackedDrafts} from './autosave.js';
 import {removeDraft, storable, storeDraft, storePrefill, storedDrafts} from './draft-store.js';
+import {portableLink} from './place.js';
 
 // When its node fails, webmail moves to another origin and takes its drafts along in the URL. Anybody can write such
 // a URL. Only the referrer, which the browser sets, shows that it comes from webmail on another node.
@@ -22,7 +23,7 @@ export function moveToNode(origin) {
   const letters = state.isIn || trackedDrafts().length ? trackedDrafts() : storedDrafts();
   // The open one goes first, where release 0.2.0 looks for it.
   const [first, ...others] = letters.toSorted((a, b) => Number(b === state.letter) - Number(a === state.letter)).map(storable);
-  const url = `${origin}/#/carry/${[first ? JSON.stringify(first) : '', location.hash, JSON.stringify(others)].map(encodeURIComponent).join('/')}`;
+  const url = `${origin}/#/carry/${[first ? JSON.stringify(first) : '', portableLink(), JSON.stringify(others)].map(encodeURIComponent).join('/')}`;
   // Every request that fails asks for the move, and a second one would replace the URL that has the drafts.
   if (isMoving || url.length > MAX_URL_LENGTH || document.querySelector('[data-unsaved]')) {
     return;

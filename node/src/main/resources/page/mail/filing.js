@@ -13,7 +13,7 @@ import {t} from './texts.js';
  * @typedef {import('./mailboxes.js').Mailbox} Mailbox
  * @typedef {import('./scope.js').Scope} Scope
  * @typedef {import('./submissions.js').Submission} Submission
- * @typedef {{mail: Mail, folders: string[], schedule?: Submission}} Taken a message as it was, and the folders that it leaves
+ * @typedef {{mail: Mail, folders: string[]}} Taken a message as it was, and the folders that it leaves
  */
 
 /** The folders that a message leaves when it is moved or deleted. */
@@ -31,6 +31,10 @@ const folderSet = (/** @type {string[]} */ ids) => Object.fromEntries(ids.map((i
 class Removal {
   /** By message id. @type {Map<string, Taken>} */
   taken = new Map();
+  /** What may have been cancelled, by message id. @type {Map<string, Submission>} */
+  schedules = new Map();
+  /** Of messages that have come back from another account. @type {Map<string, string>} */
+  newIds = new Map();
   cancelled = 0;
   notRescheduled = 0;
 
@@ -51,23 +55,33 @@ class Removal {
     const batch = mails.map((mail) => ({mail, folders: sourcesOf(mail, this.scope).filter((id) => id !== this.target)})).filter(({folders}) => folders.length);
     for (const each of batch) {
       this.taken.set(each.mail.id, each);
-      const schedule = this.isDiscarding && leavesAll(each) ? scheduleOf(each.mail) : undefined;
-      if (schedule && await unschedule(schedule)) {
-        const {id} = folderOf('drafts');
-        Object.assign(each, {mail: {...each.mail, mailboxIds: {[id]: true}}, folders: [id], schedule});
-        this.cancelled++;
+      const schedule = this.isDiscarding ? scheduleOf(each.mail) : undefined;
+      if (schedule) {
+        await this.cancel(each, schedule);
       }
     }
     return batch;
   }
 
-  /** Schedules a message again that is back in Drafts. */
-  async restoreSchedule(/** @type {Taken} */ each, id = each.mail.id) {
-    if (each.schedule && !(await reschedule(each.schedule, id))) {
-      this.notRescheduled++;
+  /** Makes it a draft, unless a copy stays in Sent. */
+  async cancel(/** @type {Taken} */ each, /** @type {Submission} */ schedule) {
+    const sent = folderOf('sent')?.id;
+    if (!each.mail.mailboxIds[sent] || each.folders.includes(sent)) {
+      this.schedules.set(each.mail.id, schedule);
+      if (await unschedule(schedule)) {
+        const asDraft = (/** @type {string[]} */ ids) => [...new Set([...ids.filter((id) => id !== sent), folderOf('drafts').id])];
+        Object.assign(each, {mail: {...each.mail, mailboxIds: folderSet(asDraft(Object.keys(each.mail.mailboxIds)))}, folders: asDraft(each.folders)});
+        this.cancelled++;
+      }
     }
-    each.schedule = undefined;
   }
+
+  restoreSchedules = async () => {
+    for (const [id, schedule] of this.schedules) {
+      this.notRescheduled += await reschedule(schedule, this.newIds.get(id) ?? id) ? 0 : 1;
+      this.schedules.delete(id);
+    }
+  };
 
   report = (/** @type {string} */ text) => [text, this.cancelled ? t('unscheduled') : ''];
   reportUndo = (/** @type {number} */ count) => [t('undone', count), this.notRescheduled ? t('notRescheduled') : ''];
@@ -90,16 +104,13 @@ export function moveJob(scope, ids, to, text) {
     // What has not arrived, or has been moved on since, stays where it is.
     const arrived = batch.filter(({now, before}) => now.mailboxIds[to.id] && before.folders.some((id) => !now.mailboxIds[id]));
     await store(arrived.map(({now, before}) => [now, patch(before.folders, before.mail.mailboxIds[to.id] ? [] : [to.id])]), tally);
-    for (const {before} of batch) {
-      await removal.restoreSchedule(before);
-    }
   };
   return {
     accountId,
     ids: () => ids,
     step: async (mails, tally) => store((await removal.take(mails)).map(({mail, folders}) => [mail, patch([to.id], folders)]), tally),
     report: (count) => removal.report(text(count)),
-    undo: {accountId, ids: () => [...removal.taken.keys()], step: putBack, report: removal.reportUndo},
+    undo: {accountId, ids: () => [...removal.taken.keys()], step: putBack, finish: removal.restoreSchedules, report: removal.reportUndo},
   };
 }
 
@@ -127,16 +138,14 @@ export function moveAcrossJob(/** @type {Scope} */ scope, /** @type {string[]} *
   /** @type {Job['step']} */
   const putBack = (mails, tally) => moveEmails(to.accountId, accountId, mails.map(({id}) => ({id, mailboxIds: folderSet(originalOf(id).folders)})), async (made) => {
     tally(made.size);
-    for (const [copy, id] of made) {
-      await removal.restoreSchedule(originalOf(copy), id);
-    }
+    made.forEach((id, copy) => removal.newIds.set(originalOf(copy).mail.id, id));
   });
   return {
     accountId,
     ids: () => ids,
     step,
     report: (count) => removal.report(t('moved', count, labelOf(to))),
-    undo: {accountId: to.accountId, ids: () => [...originals.keys()], step: putBack, report: removal.reportUndo},
+    undo: {accountId: to.accountId, ids: () => [...originals.keys()], step: putBack, finish: removal.restoreSchedules, report: removal.reportUndo},
   };
 }
 

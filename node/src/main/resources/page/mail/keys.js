@@ -1,7 +1,6 @@
 import {takeBack} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import * as actions from './actions.js';
-import {lastLetter} from './conversation.js';
 import {close, write} from './draft.js';
 import {closeMenu} from './focus.js';
 import {askWhere, seen, toRow} from './list.js';
@@ -44,10 +43,11 @@ const onHighlighted = (/** @type {(row: Row) => unknown} */ run) => () => {
 
 const onMeant = (/** @type {(rows: Row[]) => unknown} */ run) => async () => run(await actions.meant());
 
-/** Runs with the last message of the open conversation, else with that of the highlighted row. */
+/** Runs with the last open message of the conversation, else with the last one of the highlighted row. */
 const answered = (/** @type {(letter: any) => unknown} */ run) => async () => {
   const listed = highlighted()?.mails.findLast((mail) => !mail.keywords.$draft);
-  const letter = lastLetter() ?? (listed && (await wholeMails([listed.id], listed.accountId))[0]);
+  const opened = state.thread?.mails.findLast((/** @type {Row['mail']} */ mail) => state.thread.opened.has(mail.id) && mail.bodyValues);
+  const letter = opened ?? (listed && (await wholeMails([listed.id], listed.accountId))[0]);
   letter && run(letter);
 };
 

@@ -1,10 +1,10 @@
 import {html} from '../parts/html.js';
 import {change, state} from '../parts/state.js';
-import {decoded} from '../parts/text.js';
-import {write} from './draft.js';
+import {writeTo} from './draft.js';
 import {imageUrl} from './images.js';
 import {quoteIn, splitQuote} from './quotes.js';
 import {cleaned, hasColours} from './sanitize.js';
+import {TRUSTED_SENDERS} from './storage.js';
 import {t} from './texts.js';
 
 /**
@@ -158,19 +158,6 @@ function followed(/** @type {Event} */ event) {
   }
 }
 
-/**
- * Begins the message that a mailto: URL describes (RFC 6068).
- * @param {string} link
- * @param {Partial<import('./draft.js').Content>=} about such as its sender
- */
-export function writeTo(link, about) {
-  // A plus sign is not a space here.
-  const {pathname, searchParams} = new URL(link.replaceAll('+', '%2B'));
-  const field = (/** @type {string} */ name) => [...searchParams].filter(([key]) => key.toLowerCase() === name).map(([, value]) => value);
-  const list = (/** @type {string[]} */ addresses) => addresses.filter(Boolean).join(', ');
-  write({...about, to: list([decoded(pathname), ...field('to')]), cc: list(field('cc')), bcc: list(field('bcc')), subject: field('subject')[0] ?? '', text: field('body')[0] ?? ''});
-}
-
 /** Lines of a letter that is text: links can be followed, and what is answered is folded. */
 export function textView(/** @type {string} */ text, /** @type {string} */ subject) {
   const [own, quote, rest] = splitQuote(text, subject);
@@ -182,13 +169,10 @@ export function textView(/** @type {string} */ text, /** @type {string} */ subje
 export const linked = (/** @type {string} */ text) =>
   text.split(/(https?:\/\/[^\s<>"']*[^\s<>"'.,;:!?)\]])/).map((piece, index) => (index % 2 ? html`<a href=${piece} target="_blank" rel="noreferrer noopener">${piece}</a>` : piece));
 
-/** Senders whose pictures the reader always wants. */
-const SENDERS = 'staffetta-pictures';
 export const isTrusted = (/** @type {string} */ sender) => state.picturesOf.has(sender.toLowerCase());
-export const trustedSenders = () => new Set(JSON.parse(localStorage.getItem(SENDERS) ?? '[]'));
 export function trust(/** @type {string} */ sender, isOn = true) {
   const picturesOf = new Set(state.picturesOf);
   isOn ? picturesOf.add(sender.toLowerCase()) : picturesOf.delete(sender.toLowerCase());
-  localStorage.setItem(SENDERS, JSON.stringify([...picturesOf]));
+  localStorage.setItem(TRUSTED_SENDERS, JSON.stringify([...picturesOf]));
   change({picturesOf});
 }

@@ -9,30 +9,28 @@ import {loadAccountStatus} from './account-status.js';
 import {resumeUploads} from './attach.js';
 import {abandonDrafts, checkOpenDraft, saveAll} from './autosave.js';
 import {checkCalendars} from './calendar-watch.js';
-import {conversationView, sawThread, scrollToUnread} from './conversation.js';
 import {PENDING_LOGOUT} from './device-data.js';
 import {doorView} from './door.js';
 import {statusView, warnBeforeLeaving, whereKept} from './draft-status.js';
-import {focusOn, goOn, write} from './draft.js';
+import {focusOn, goOn, write, writeTo} from './draft.js';
 import {moveToNode, takeCarriedDrafts} from './failover.js';
 import {followFocus} from './focus.js';
 import {foldersView} from './folders.js';
 import {loadIdentities} from './identities.js';
 import {LOGIN_LOCK, account, connect, isSupport, listen, userName} from './jmap.js';
 import {pressed} from './keys.js';
-import {trustedSenders, writeTo} from './letter.js';
 import {listView, rowsPerScreen, seen} from './list.js';
 import {completeLogout, forgetLogout} from './logout.js';
 import {folderOf, loadFolders} from './mailboxes.js';
 import {UNKNOWN, ensure, isBehind, openList, openThread, refreshList} from './mails.js';
 import {folderLink, go, here, hideSearchWords} from './place.js';
-import {preparePrinting} from './print.js';
 import {checkConnection, isOffline, markUnreachable} from './reach.js';
 import {prepare} from './sanitize.js';
 import {enterSection, openSection, sectionView} from './sections.js';
+import {pruneSelection} from './selection.js';
 import {loadShared, noteChange} from './sharing/accounts.js';
 import {loadSnoozes} from './snooze.js';
-import {NOTIFICATIONS_CHOICE, claimStorage, eraseLoginData, isStorageOf, wantsOfflineMail} from './storage.js';
+import {NOTIFICATIONS_CHOICE, TRUSTED_SENDERS, claimStorage, eraseLoginData, isStorageOf, wantsOfflineMail} from './storage.js';
 import {loadScheduled} from './submissions.js';
 import {isSupportLink, restart, supportBannerView, supportLinkView} from './support.js';
 import {loadTexts, t} from './texts.js';
@@ -59,12 +57,14 @@ function view(/** @type {any} */ all) {
     ? doorView(all)
     : html`<div class="house ${thread ? 'reads' : ''} ${isSettings ? 'sets' : ''}">
         ${foldersView(all)}
-        ${section ? sectionView() : isSettings ? settings?.settingsView(all) : html`${listView({...all, list: all.list ?? UNKNOWN})}${conversationView(all)}`}
+        ${section ? sectionView() : isSettings ? settings?.settingsView(all) : html`${listView({...all, list: all.list ?? UNKNOWN})}${(all.thread && reader?.conversationView(all)) || noConversationView()}`}
         ${composer?.composeView(all)}
       </div>
       <button class="first float" aria-label=${t('write')} ?hidden=${Boolean(all.letter || thread || isSettings || section || isSupport())} @click=${() => write()}>${icon('write')}</button>`;
-  return html`${supportBannerView()}${all.forwardingViews?.bannerView()}${statusView()}${all.isIn ? all.remindersView?.() : ''}<div class="stage">${room}</div>${all.isHelpOpen ? helpView() : ''}${all.sheet?.() ?? ''}${dialogView(WORDS())}${noticeView(all.notice)}${all.jobs ? html`<i hidden data-unsaved></i>` : ''}`;
+  return html`${supportBannerView()}${all.forwardingViews?.bannerView()}${statusView()}${all.isIn ? all.remindersView?.() : ''}<div class="stage">${room}</div>${all.isHelpOpen ? helpView() : ''}${all.isIn ? all.sheet?.() : ''}${dialogView(WORDS())}${noticeView(all.notice)}${all.jobs ? html`<i hidden data-unsaved></i>` : ''}`;
 }
+
+const noConversationView = () => html`<main class="conversation none"><p class="soft">${t('chooseOne')}<br><span class="small">${t('keysHint')}</span></p></main>`;
 
 const unreachableView = () => html`<div class="stage"><main class="door"><form>
   <h1 class="mark">${brandView()}</h1><p role="status">${t('alone')} ${t('reconnecting')}</p>
@@ -88,6 +88,15 @@ async function loadComposer() {
   composer ??= await import('./compose.js');
   change();
   state.letter && focusOn(state.letter.to ? '.editor' : '[name=to]');
+}
+
+/** @type {typeof import('./conversation.js') | undefined} */
+let reader;
+
+/** Loaded right after the first list too, unless a conversation is open from the start. */
+async function loadReader() {
+  reader ??= await import('./conversation.js');
+  change();
 }
 
 /** Loaded at the first click or key, so that logging out needs no connection. */
@@ -131,9 +140,9 @@ async function arrive() {
   } else {
     change();
     // The first list comes on top of the page's own files, so it has only the rows that show.
-    await Promise.all([openList(state.list ? undefined : rowsPerScreen()), openThread().then(scrollToUnread)]);
+    await Promise.all([openList(state.list ? undefined : rowsPerScreen()), Promise.all([here().thread && loadReader(), openThread()]).then(() => reader?.scrollToUnread())]);
     if (state.thread?.mails.length) {
-      await sawThread();
+      await reader?.sawThread();
     }
     if (state.hasWoken) {
       loadSnoozes().catch(() => {});
@@ -186,7 +195,7 @@ async function shutOut() {
     if (wasSupport) {
       restart();
     }
-    change({isIn: false, folders: [], list: null, thread: null, notice: null, question: null, sheet: null, wantsCode: false, isPhoneLost: false, doorTrouble: `${t('logInAgain')} ${whereKept()}`});
+    change({isIn: false, folders: [], list: null, thread: null, notice: null, question: null, wantsCode: false, isPhoneLost: false, doorTrouble: `${t('logInAgain')} ${whereKept()}`});
   }
 }
 
@@ -256,7 +265,7 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
   user = userName();
   // In a support session, the drafts and choices in this browser are the administrator's own, and wait for their next login.
   isSupport() ? eraseLoginData() : claimStorage(user);
-  change({picturesOf: trustedSenders(), hasNotices: localStorage.getItem(NOTIFICATIONS_CHOICE) === 'yes'});
+  change({picturesOf: new Set(JSON.parse(localStorage.getItem(TRUSTED_SENDERS) ?? '[]')), hasNotices: localStorage.getItem(NOTIFICATIONS_CHOICE) === 'yes'});
   takeMailtoLink();
   const {folder, sought, isSettings, section} = here();
   noteChange();
@@ -274,6 +283,7 @@ async function enter(/** @type {Begun} */ {session, inbox} = {}) {
     // Browsers' own tools show it among the timings.
     performance.measure('first list', {start});
     loadComposer();
+    loadReader();
   });
   if (here().folder && here().accountId === account() && !state.folders.some((/** @type {any} */ each) => each.id === here().folder)) {
     // Somebody else was here before, or the folder is no more.
@@ -335,6 +345,7 @@ async function refresh() {
     }
     await Promise.all([...shown, openSection()?.refresh(), loadShared(), loadScheduled().catch(() => {})]);
     checkOpenDraft();
+    state.list && pruneSelection();
     loadSnoozes().catch(() => {});
     loadAccountStatus();
   } finally {
@@ -363,7 +374,6 @@ takeCarriedDrafts();
 restoreBrand();
 await loadTexts();
 measure();
-preparePrinting();
 document.querySelector('.stalled')?.remove();
 show((all) => {
   const unread = folderOf('inbox')?.unreadEmails;

@@ -50,6 +50,9 @@ export function threadLink(/** @type {string} */ thread) {
   return thread ? `${list}/${part(thread)}` : list;
 }
 
+/** The address of this place for another origin, which does not know the keys of searches. */
+export const portableLink = () => location.hash.replace(/\/found\/[^/]*/, (link) => (here().sought ? `/search/${part(here().sought)}` : link));
+
 /** A link may spell out a search. Its words then leave the browser's history. */
 export function hideSearchWords() {
   const {sought, thread} = here();

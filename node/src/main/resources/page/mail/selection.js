@@ -1,6 +1,8 @@
 // The selected conversations, `state.chosen`: rows by thread id, since the list forgets the rows that are out of view.
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
+import {whileBusy} from './bulk.js';
+import {ON_METADATA, evaluate} from './filter.js';
 import {loadRows} from './mails.js';
 import {t} from './texts.js';
 
@@ -9,8 +11,8 @@ import {t} from './texts.js';
 /** Where a range begins: the row that was last clicked without Shift. */
 let anchor = {key: '', row: /** @type {Row | undefined} */ (undefined), place: 0};
 
-/** The range that is being loaded. */
-let loading = Promise.resolve();
+/** The ranges that are being loaded. @type {Promise<unknown> | undefined} */
+let loading;
 
 /** Counts how often the selection was cleared, which also drops a range that is being loaded. */
 let generation = 0;
@@ -44,9 +46,22 @@ export function selectNone() {
   change({chosen: new Map()});
 }
 
-/** The selected rows, once a range has been loaded; none if that failed. @returns {Promise<Row[]>} */
+/** Deselects what the list no longer has, such as a starred conversation that has lost its star. */
+export function pruneSelection() {
+  const isListed = (/** @type {Row} */ {mails, scope}) => mails.some((mail) => evaluate(scope.filter, mail, ON_METADATA) !== false);
+  change({chosen: new Map([...state.chosen].filter(([id, row]) => isListed(row) || isListed(state.list.rows[placeOf(id)] ?? row)))});
+}
+
+/** The selected rows, once a range has been loaded; none if that failed, or the user has gone on meanwhile. @returns {Promise<Row[]>} */
 export async function selectedRows() {
-  await loading;
+  const [key, begun] = [state.list.key, generation];
+  if (loading) {
+    await whileBusy(loading);
+  }
+  if (state.list?.key !== key || generation !== begun) {
+    state.notice || notify(t('notDone', t('listChanged')));
+    return [];
+  }
   const current = new Map(state.list.rows.filter(Boolean).map((/** @type {Row} */ row) => [row.id, row]));
   return [...state.chosen.values()].map((row) => current.get(row.id) ?? row);
 }
@@ -75,6 +90,8 @@ function selectRange(first, last, ends) {
       selectNone();
       notify(t('notDone', refusal.type === 'anchorNotFound' ? t('listChanged') : refusal.message));
     });
-    loading = Promise.all([loading, loaded]).then(() => {});
+    /** @type {Promise<unknown>} */
+    const all = Promise.all([loading, loaded]).then(() => loading === all && (loading = undefined));
+    loading = all;
   }
 }

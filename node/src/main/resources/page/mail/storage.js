@@ -10,7 +10,9 @@ export const FORWARDING_SEEN = 'staffetta-forwarding';
 export const NOTIFICATIONS_CHOICE = 'staffetta-notices';
 export const OFFLINE_CHOICE = 'staffetta-offline';
 export const SEARCHES = 'staffetta-searches';
-const PREFERENCES = [CALENDAR_STATE, FORWARDING_SEEN, 'staffetta-pictures', NOTIFICATIONS_CHOICE, OFFLINE_CHOICE, SEARCHES];
+/** Whose remote images are shown. */
+export const TRUSTED_SENDERS = 'staffetta-pictures';
+const PREFERENCES = [CALENDAR_STATE, FORWARDING_SEEN, TRUSTED_SENDERS, NOTIFICATIONS_CHOICE, OFFLINE_CHOICE, SEARCHES];
 
 /** The choice holds its user's address, since release 0.3.0 changes the owner without removing it. */
 export const wantsOfflineMail = () => localStorage.getItem(OFFLINE_CHOICE) === (localStorage.getItem(OWNER) ?? false);

@@ -3,7 +3,7 @@ import {notify, patience} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {fromOf, identityOf, teamOf} from './identities.js';
 import {Refused, SUBMISSION, account, call, capability, from, set} from './jmap.js';
-import {folderFor} from './mailboxes.js';
+import {folderFor, folderOf} from './mailboxes.js';
 import {reasonOf} from './reach.js';
 import {t} from './texts.js';
 
@@ -31,11 +31,15 @@ export async function submit(emailId, sender, recipients, hold) {
   });
 }
 
+/** A patch that moves a message between the folders of two roles, and leaves its other copies. */
+const refiling = async (/** @type {string} */ source, /** @type {string} */ target) =>
+  ({[`mailboxIds/${(await folderFor(source)).id}`]: null, [`mailboxIds/${(await folderFor(target)).id}`]: true});
+
 /** @returns {Promise<string>} */
 async function create(/** @type {string} */ emailId, /** @type {string | undefined} */ identityId, /** @type {object} */ envelope) {
   const [{created}] = await set('EmailSubmission', {
     create: {message: {emailId, identityId, envelope}},
-    onSuccessUpdateEmail: {'#message': {mailboxIds: {[(await folderFor('sent')).id]: true}, 'keywords/$draft': null}},
+    onSuccessUpdateEmail: {'#message': {...await refiling('drafts', 'sent'), 'keywords/$draft': null}},
   });
   return created.message.id;
 }
@@ -44,7 +48,7 @@ async function create(/** @type {string} */ emailId, /** @type {string | undefin
 export async function cancel(/** @type {string} */ id) {
   await set('EmailSubmission', {
     update: {[id]: {undoStatus: 'canceled'}},
-    onSuccessUpdateEmail: {[id]: {mailboxIds: {[(await folderFor('drafts')).id]: true}, 'keywords/$draft': true}},
+    onSuccessUpdateEmail: {[id]: {...await refiling('sent', 'drafts'), 'keywords/$draft': true}},
   });
   change({scheduled: state.scheduled.filter((/** @type {Submission} */ each) => each.id !== id)});
 }
@@ -54,10 +58,17 @@ const isTooLate = (/** @type {Error} */ failure) => failure instanceof Refused &
 /** As cancel(), but answers false if the message has left. */
 export const unschedule = (/** @type {Submission} */ {id}) => cancel(id).then(() => true, (failure) => (isTooLate(failure) ? false : Promise.reject(failure)));
 
-/** Schedules a draft as it was before its submission was cancelled. Answers false if its time has passed, or the server refuses. */
+/** Schedules a message as it was before its submission was cancelled. Answers false if it stays a draft: its time has passed, or the server refuses. */
 export async function reschedule(/** @type {Submission} */ {id, sendAt}, /** @type {string} */ emailId) {
-  const [{list: [before]}] = await call(['EmailSubmission/get', {ids: [id], properties: ['identityId', 'envelope']}]);
-  if (!before || Date.parse(sendAt) <= Date.now()) {
+  const [{list: [before]}, {list: [mail]}] = await call(
+    ['EmailSubmission/get', {ids: [id], properties: ['identityId', 'envelope']}],
+    ['Email/get', {ids: [emailId], properties: ['mailboxIds', 'keywords']}],
+  );
+  // It was not cancelled, or an earlier attempt has succeeded although its answer was lost.
+  if (mail && !mail.keywords.$draft) {
+    return true;
+  }
+  if (!before || !mail?.mailboxIds[folderOf('drafts')?.id] || Date.parse(sendAt) <= Date.now()) {
     return false;
   }
   const mailFrom = {email: before.envelope.mailFrom.email, parameters: {HOLDUNTIL: sendAt}};

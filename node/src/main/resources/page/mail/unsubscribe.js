@@ -3,9 +3,9 @@ import {begin} from '../parts/dialog.js';
 import {html} from '../parts/html.js';
 import {mark} from './actions.js';
 import {clean} from './addresses.js';
+import {writeTo} from './draft.js';
 import {findSender} from './identities.js';
 import {unsubscribePath} from './jmap.js';
-import {writeTo} from './letter.js';
 import {mayOn} from './sharing/rights.js';
 import {t} from './texts.js';
 

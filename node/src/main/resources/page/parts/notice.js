@@ -33,13 +33,17 @@ export function takeBack() {
   run?.();
 }
 
-export const noticeView = (/** @type {Notice | null} */ notice) => html`
-  <div role="status" aria-live="polite">
-    ${notice
-      ? html`<div class="notice" aria-busy=${notice.kind === 'busy'}>
-          <span>${notice.text}</span>
-          ${notice.action ? html`<button @click=${takeBack}>${notice.action}</button>` : ''}
-          ${notice.kind === 'lasting' ? html`<button @click=${() => change({notice: null})}>OK</button>` : ''}
-        </div>`
-      : ''}
-  </div>`;
+/** Says that something failed. No later notice replaces this one: it stays beside them until it is closed. */
+export const reportFailure = (/** @type {Notice} */ notice) => change({failures: [...state.failures ?? [], {...notice, kind: 'lasting'}]});
+
+function close(/** @type {Notice} */ notice) {
+  change({notice: state.notice === notice ? null : state.notice, failures: state.failures?.filter((/** @type {Notice} */ each) => each !== notice)});
+}
+
+const oneView = (/** @type {Notice} */ notice) => html`<div class="notice" aria-busy=${notice.kind === 'busy'}>
+  <span>${notice.text}</span>
+  ${notice.action ? html`<button @click=${() => (close(notice), notice.run?.())}>${notice.action}</button>` : ''}
+  ${notice.kind === 'lasting' ? html`<button @click=${() => close(notice)}>OK</button>` : ''}
+</div>`;
+
+export const noticeView = (/** @type {Notice | null} */ notice) => html`<div class="notices" role="status" aria-live="polite">${state.isIn ? state.failures?.map(oneView) : ''}${notice ? oneView(notice) : ''}</div>`;

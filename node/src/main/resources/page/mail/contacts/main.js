@@ -12,7 +12,7 @@ import {detailView} from './detail.js';
 import {openEditor} from './editor.js';
 import {openImport} from './import.js';
 import {followScroll, listView, resetList, scroller, selectRows, step, toggle} from './list.js';
-import {accountOf, bookName, linkTo, loadAccount, loadCard, loadPlace, loadRows, mayWrite, page, place, showError, update} from './model.js';
+import {accountOf, bookName, hideLabel, linkTo, loadAccount, loadCard, loadPlace, loadRows, mayWrite, page, place, showError, update} from './model.js';
 import {loadTexts, texts} from './texts.js';
 
 const style = new Promise((onload, onerror) => {
@@ -32,6 +32,7 @@ addEventListener('hashchange', () => {
 addEventListener('resize', () => scroller() && followScroll());
 
 export async function arrive() {
+  hideLabel();
   if (shownList !== linkTo()) {
     shownList = linkTo();
     resetList();

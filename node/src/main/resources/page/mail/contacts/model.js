@@ -5,6 +5,7 @@ import {clean} from '../addresses.js';
 import {CONTACTS, CONTACT_QUERIES, Refused, account, accountsWith, call, capability, from} from '../jmap.js';
 import {go, here} from '../place.js';
 import {reasonOf} from '../reach.js';
+import {keyOfSearch, searchOf} from '../searches.js';
 import {t} from '../texts.js';
 import {texts} from './texts.js';
 
@@ -62,12 +63,21 @@ function leaveBook() {
 
 /** A scope is `all`, or `book:`, `group:` or `label:` and its id. */
 export function place() {
-  const [accountId, scope = 'all', card = ''] = here().section === 'contacts' ? here().path : [];
+  const [accountId, written = 'all', card = ''] = here().section === 'contacts' ? here().path : [];
+  const scope = written.replace(/^found:(.*)/, (_, key) => (searchOf(key) ? `label:${searchOf(key)}` : 'all'));
   return {accountId: accountId || account(), scope, kind: scope.split(':')[0], id: scope.slice(scope.indexOf(':') + 1), card};
 }
 
 export const linkTo = (card = '', scope = place().scope, accountId = place().accountId) =>
   `#/contacts/${[accountId, scope, card].filter(Boolean).map(encodeURIComponent).join('/')}`;
+
+/** Like the words of a search, a label's name must not stay in the browser's history. */
+export function hideLabel() {
+  const {kind, id, card} = place();
+  if (kind === 'label') {
+    history.replaceState(null, '', linkTo(card, `found:${keyOfSearch(id)}`));
+  }
+}
 
 export const filePath = (/** @type {string} */ accountId, /** @type {string} */ id) => `/jmap/contacts/${encodeURIComponent(accountId)}/${encodeURIComponent(id)}`;
 

@@ -49,7 +49,7 @@ const unquoted = (/** @type {string} */ text) => text.slice(1, -1).replace(/\\(.
 const COMPARATOR = ':comparator "i;unicode-casemap" ';
 
 function ruleText(/** @type {Rule} */ rule, /** @type {string} */ comparator) {
-  const tests = rule.tests.map(({field, text}) => `${TESTS[field].replace(':contains', `${/\P{ASCII}/u.test(text) ? comparator : ''}$&`)} ${quoted(text)}`);
+  const tests = rule.tests.map(({field, text}) => `${TESTS[field].replace(':contains', `${/[\p{Cased}--\p{ASCII}]/v.test(text) ? comparator : ''}$&`)} ${quoted(text)}`);
   const condition = tests.length === 1 ? tests[0] : `${rule.isAny ? 'anyof' : 'allof'} (\n    ${tests.join(',\n    ')})`;
   const actions = ACTIONS.filter(([name]) => rule[name]).map(([name, command]) => `    ${command}${typeof rule[name] === 'string' ? ` ${quoted(rule[name])}` : ''};\n`);
   return `\nif ${condition} {\n${actions.join('')}}\n`;

@@ -481,5 +481,6 @@ export default {
   wrongLogin: 'العنوان أو كلمة المرور غير صحيحة.',
   wrongPassword: 'هذه ليست كلمة مرورك.',
   wrongPasswordOrCode: 'كلمة المرور أو الرمز غير صحيح، أو استُخدم الرمز من قبل.',
+  logOutWorking: 'لم تنتهِ بعد عملية على رسائلك. تسجيل الخروج يوقفها في منتصفها.',
   wrote: (time, name) => `في ${time} كتب ${name}:`,
 };

@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'E-Mail-Adresse oder Passwort ist falsch.',
   wrongPassword: 'Das Passwort ist falsch.',
   wrongPasswordOrCode: 'Passwort oder Code ist falsch, oder der Code wurde bereits verwendet.',
+  logOutWorking: 'Eine Aktion mit Ihren Nachrichten läuft noch. Das Abmelden bricht sie ab.',
   wrote: (time, name) => `Am ${time} schrieb ${name}:`,
 };

@@ -479,5 +479,6 @@ export default {
   wrongLogin: 'Incorrect email address or password.',
   wrongPassword: 'Incorrect password.',
   wrongPasswordOrCode: 'The password or code is incorrect, or the code has already been used.',
+  logOutWorking: 'An action on your messages is not finished yet. Logging out stops it halfway.',
   wrote: (/** @type {string} */ time, /** @type {string} */ name) => `On ${time}, ${name} wrote:`,
 };

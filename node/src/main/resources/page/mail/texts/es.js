@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'Dirección de correo o contraseña incorrecta.',
   wrongPassword: 'Contraseña incorrecta.',
   wrongPasswordOrCode: 'La contraseña o el código son incorrectos, o el código ya se ha usado.',
+  logOutWorking: 'Una acción sobre sus mensajes aún no ha terminado. Cerrar la sesión la interrumpe.',
   wrote: (time, name) => `El ${time}, ${name} escribió:`,
 };

@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'Adresse e-mail ou mot de passe incorrect.',
   wrongPassword: 'Mot de passe incorrect.',
   wrongPasswordOrCode: 'Le mot de passe ou le code est incorrect, ou le code a déjà été utilisé.',
+  logOutWorking: 'Une action sur vos messages n’est pas terminée. La déconnexion l’interrompt.',
   wrote: (time, name) => `Le ${time}, ${name} a écrit\u00a0:`,
 };

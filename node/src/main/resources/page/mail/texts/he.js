@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'הכתובת או הסיסמה שגויות.',
   wrongPassword: 'זו אינה הסיסמה שלך.',
   wrongPasswordOrCode: 'הסיסמה או הקוד שגויים, או שכבר נעשה שימוש בקוד.',
+  logOutWorking: 'פעולה על ההודעות שלך עדיין לא הסתיימה. התנתקות תפסיק אותה באמצע.',
   wrote: (time, name) => `ב־${time} כתב/ה ${name}:`,
 };

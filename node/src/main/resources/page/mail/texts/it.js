@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'Indirizzo o password sbagliati.',
   wrongPassword: 'Questa non è la tua password.',
   wrongPasswordOrCode: 'La password o il codice sono sbagliati, o il codice è già stato usato.',
+  logOutWorking: 'Un’operazione sui tuoi messaggi non è ancora finita. Uscendo, si interrompe a metà.',
   wrote: (time, name) => `Il ${time}, ${name} ha scritto:`,
 };

@@ -480,5 +480,6 @@ export default {
   wrongLogin: 'Endereço de e-mail ou senha incorretos.',
   wrongPassword: 'Senha incorreta.',
   wrongPasswordOrCode: 'A senha ou o código estão incorretos, ou o código já foi usado.',
+  logOutWorking: 'Uma ação nas suas mensagens ainda não terminou. Sair a interrompe.',
   wrote: (time, name) => `Em ${time}, ${name} escreveu:`,
 };

@@ -105,6 +105,21 @@ class MailOutcomesPageTest {
   }
 
   @Test
+  void aRowThatLeavesTheListLeavesTheSelection() throws Exception {
+    String user = PAGES.account("unticking");
+    PAGES.deliver(user, 2);
+    PAGES.logIn(1, user);
+    search("is:unread");
+    browser.see(".list h1", "Search results");
+    browser.click(".row [role=checkbox]");
+    browser.press("m");
+    browser.seeNo(".row", "Number 1");
+    browser.click(".row [role=checkbox]");
+    browser.press("#");
+    assertThat(browser.see(".notice:not([aria-busy=true]) span").getText()).isEqualTo("Deleted");
+  }
+
+  @Test
   void undoSchedulesADeletedMessageAgainWithItsBlindCopy() throws Exception {
     PAGES.logIn(1, PAGES.account("rescheduling"));
     PAGES.write("\"john doe\"@posta.example", "Next week", "Later.");
@@ -129,7 +144,15 @@ class MailOutcomesPageTest {
     browser.click(".tools [title^=Delete]");
     browser.see(".notice", "Deleted. Scheduled sending was cancelled.");
     assertThat(PAGES.jmap("EmailSubmission/get", "{ids: null}", pending)).isEqualTo(List.of());
+    browser.run(
+        """
+        const real = fetch;
+        window.fetch = (...request) => request[1]?.body?.includes('HOLDUNTIL')
+          ? real(...request).then(() => (window.fetch = real, Promise.reject(new TypeError('lost')))) : real(...request);
+        """);
     browser.click(".notice button", "Undo");
+    browser.click(".notice button", "Try again");
+    browser.see(".notice:not([aria-busy=true])", "moved back");
     browser.click(".row a", "Scheduled");
     assertThat(PAGES.jmap("EmailSubmission/get", "{ids: null}", pending)).isEqualTo(before);
     browser.click("footer button", "Reply");

@@ -151,7 +151,9 @@ class SeededMailActionsPageTest {
         meant.stream().filter(copy -> !target.equals(Optional.of(copy.folder()))).collect(toSet());
     step += ", key %s on %d messages, %s".formatted(key, messagesOf(meant).size(), disturbance);
 
-    // Any write but the last would do; this one is sure to come.
+    System.out.println(step);
+
+    // The last write, so that earlier batches are done.
     int held = Math.max(1, (messagesOf(leaving).size() + BATCH_SIZE - 1) / BATCH_SIZE);
     browser.run(HOLD_WRITE, held, disturbance == Disturbance.LOST_RESPONSE);
     browser.pressKey(String.valueOf(key));
@@ -197,6 +199,8 @@ class SeededMailActionsPageTest {
   /** The settings are in between, so that the list is a new one. */
   private void open(View view) {
     browser.seeNo(".alone", "");
+    browser.run(
+        "document.querySelectorAll('.notice button').forEach(one => one.textContent === 'OK' && one.click())");
     browser.click(".user");
     if (random.nextInt(4) == 0) {
       browser.reload();
