@@ -566,8 +566,21 @@ class PhonePageTest {
   @Test
   void aPageInTheBackForwardCacheClosesItsEventStreamAndListensAgainOnReturn() throws Exception {
     String user = phone.logInAsNew("returning");
+    // Chromium may evict a cached page that has a request under way.
+    browser.run(
+        """
+        const real = fetch;
+        window.pending = 0;
+        window.fetch = async (...request) => {
+          await window.returned;
+          pending++;
+          return real(...request).finally(() => pending--);
+        };
+        """);
     phone.deliver(user, "Subject: Before", "Shows that the page is listening.");
     browser.see(".row", "Before");
+    browser.run("window.returned = new Promise(resolve => addEventListener('pageshow', resolve))");
+    browser.waitUntil("no request", () -> browser.run("return pending").equals(0L));
     browser.run(
         """
         window.isSamePage = true;
