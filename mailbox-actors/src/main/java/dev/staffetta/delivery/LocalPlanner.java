@@ -8,6 +8,7 @@ import dev.staffetta.domain.recipient.ResolvedRecipients;
 import dev.staffetta.inbound.spamtraining.LazyMessageFeatures;
 import dev.staffetta.inbound.spamtraining.SpamFilterService;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.MailAddress;
 import dev.staffetta.model.MailboxId;
 import dev.staffetta.model.SenderLists;
@@ -71,6 +72,15 @@ public record LocalPlanner(
               }
               return destinations;
             });
+  }
+
+  /** Records the forwards to addresses of this cluster; {@link QueueSubmitter} has the others. */
+  static void traceForwards(DeliveryProgress mail, ResolvedRecipients all) {
+    for (ResolvedRecipients.LocalForward forward : all.localForwards()) {
+      mail.trace()
+          .of(forward.origin(), Optional.of(forward.account()))
+          .record(DeliveryEvent.Outcome.FORWARDED, "to " + forward.target());
+    }
   }
 
   /**

@@ -69,10 +69,12 @@ public record MessageRouter(
                     .thenCompose(fanOut::deliverAll)
                     .thenApply(failures -> new Outcome(remote.recipients(), failures)))
         .thenCompose(
-            outcome ->
-                local
-                    .replyForForwarders(mail, outcome.recipients(), this)
-                    .thenApply(done -> outcome));
+            outcome -> {
+              LocalPlanner.traceForwards(mail, outcome.recipients());
+              return local
+                  .replyForForwarders(mail, outcome.recipients(), this)
+                  .thenApply(done -> outcome);
+            });
   }
 
   private static List<Destination> concat(List<Destination> first, List<Destination> second) {

@@ -1,5 +1,6 @@
 package dev.staffetta.delivery;
 
+import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.Envelope;
@@ -51,6 +52,7 @@ final class RecipientTrace {
 
   private void record(DeliveryEvent.Outcome outcome, String folder, String detail) {
     Envelope envelope = message.envelope();
+    MessageEnvelope header = message.message().summary().envelope();
     DeliveryEvent event =
         new DeliveryEvent(
             outcome,
@@ -60,16 +62,12 @@ final class RecipientTrace {
             envelope.reversePath().map(MailAddress::toString).orElse(""),
             recipient.toString(),
             account.map(AccountId::address).orElse(""),
-            message
-                .message()
-                .summary()
-                .envelope()
-                .messageId()
-                .map(DeliveryEvent::messageIdOf)
-                .orElse(""),
+            header.messageId().map(DeliveryEvent::messageIdOf).orElse(""),
             message.message().content().toString(),
             folder,
-            detail);
+            detail,
+            header.author(),
+            header.shortSubject());
     if (recorded.add(event)) {
       message.log().record(event);
     }

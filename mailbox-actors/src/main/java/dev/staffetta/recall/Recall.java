@@ -66,7 +66,7 @@ public record Recall(
    * Which deliveries are recalled. Empty text matches all.
    *
    * @param messageId a Message-ID, or the id in the 250 reply
-   * @param sender the envelope sender or its domain, as in the trace
+   * @param sender the envelope sender or the From address, or the domain of either
    * @param subject the whole subject
    */
   public record Criteria(

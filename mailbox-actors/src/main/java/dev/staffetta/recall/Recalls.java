@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.ports.MailTrace;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.store.jobs.JobTimer;
 import dev.staffetta.store.keys.DueIndex;
@@ -69,6 +70,11 @@ public final class Recalls {
     return open(domain)
         .thenCompose(generation -> context.recalls(generation, MAX_STORED))
         .thenApply(all -> all.stream().flatMap(stored -> unexpired(stored).stream()).toList());
+  }
+
+  /** Those of these entries whose message a recall has taken out of the mailbox. */
+  public CompletionStage<List<MailTrace.Entry>> recalledAmong(List<MailTrace.Entry> entries) {
+    return new RecalledDeliveries(context).among(entries);
   }
 
   public CompletionStage<Recall> get(String domain, String id) {

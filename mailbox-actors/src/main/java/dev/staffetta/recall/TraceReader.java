@@ -34,9 +34,11 @@ record TraceReader(RecallContext context) {
     Recall.Trace before = recall.trace();
     MailTrace.Query query =
         new MailTrace.Query(
-            criteria.sender(),
+            // A domain must not be taken for the name before an @.
+            criteria.sender().matches("[^@<]+") ? "@" + criteria.sender() : criteria.sender(),
             "",
             criteria.messageId(),
+            "",
             List.of(generation.domain()),
             TimeUnit.MILLISECONDS.toMicros(criteria.sinceMillis()),
             before.untilMicros(),

@@ -145,6 +145,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
             query.sender(),
             query.recipient(),
             query.message(),
+            query.subject(),
             query.domains(),
             Math.max(query.sinceMicros(), oldestMicros()),
             query.untilMicros(),

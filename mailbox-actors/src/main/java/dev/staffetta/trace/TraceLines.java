@@ -30,6 +30,8 @@ final class TraceLines {
             e.id(),
             e.folder(),
             e.detail(),
+            e.author(),
+            e.subject(),
             END_MARKER)
         + "\n";
   }
@@ -56,9 +58,16 @@ final class TraceLines {
                   fields[8],
                   fields[9],
                   fields[10],
-                  fields[11])));
+                  fields[11],
+                  appended(fields, 12),
+                  appended(fields, 13))));
     } catch (IllegalArgumentException damaged) {
       return Optional.empty();
     }
+  }
+
+  /** Empty in a line that was written before the field was added. */
+  private static String appended(String[] fields, int index) {
+    return index < fields.length - 1 ? fields[index] : "";
   }
 }

@@ -1,6 +1,7 @@
 package dev.staffetta.trace;
 
 import dev.staffetta.config.DomainName;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.ports.MailTrace;
 import java.util.ArrayList;
@@ -19,20 +20,25 @@ final class TraceTerms {
   private static final String NULL_SENDER = "<>";
 
   private final MailTrace.Query query;
-  private final List<String> requiredTerms = new ArrayList<>();
+
+  /** An event must have one term of each of these lists. */
+  private final List<List<String>> requiredTerms = new ArrayList<>();
+
+  private final Predicate<String> subjectFilter;
   private final Set<String> domains;
 
   TraceTerms(MailTrace.Query query) {
     this.query = query;
+    this.subjectFilter = query.subjectFilter();
     this.domains = Set.copyOf(query.domains());
     if (!query.sender().isEmpty()) {
-      requiredTerms.add(SENDER_PREFIX + addressOrDomain(query.sender()));
+      requiredTerms.add(addressTerms(SENDER_PREFIX, query.sender()));
     }
     if (!query.recipient().isEmpty()) {
-      requiredTerms.add(RECIPIENT_PREFIX + addressOrDomain(query.recipient()));
+      requiredTerms.add(addressTerms(RECIPIENT_PREFIX, query.recipient()));
     }
     if (!query.message().isEmpty()) {
-      requiredTerms.add(MESSAGE_PREFIX + bare(query.message()));
+      requiredTerms.add(List.of(MESSAGE_PREFIX + bare(query.message())));
     }
   }
 
@@ -44,6 +50,7 @@ final class TraceTerms {
     }
     addAddress(terms, SENDER_PREFIX, event.sender());
     addAddress(terms, SENDER_PREFIX, event.submitter());
+    addAddress(terms, SENDER_PREFIX, event.author());
     addAddress(terms, RECIPIENT_PREFIX, event.recipient());
     addAddress(terms, RECIPIENT_PREFIX, event.account());
     terms.add(MESSAGE_PREFIX + bare(event.messageId()));
@@ -56,7 +63,7 @@ final class TraceTerms {
 
   /** Whether a set of events with these terms can contain a match. */
   boolean mayMatch(Predicate<String> hasTerm) {
-    return requiredTerms.stream().allMatch(hasTerm)
+    return hasRequired(hasTerm)
         && (domains.isEmpty()
             || domains.stream().anyMatch(domain -> hasTerm.test(DOMAIN_PREFIX + domain)));
   }
@@ -69,31 +76,40 @@ final class TraceTerms {
     return (domains.isEmpty()
             ? Optional.of(entry.event())
             : entry.event().visibleTo(domains::contains))
-        .filter(event -> requiredTerms.isEmpty() || of(event).containsAll(requiredTerms))
+        .filter(event -> requiredTerms.isEmpty() || hasRequired(of(event)::contains))
+        .filter(event -> subjectFilter.test(event.subject()))
         .map(event -> new MailTrace.Entry(entry.timeMicros(), entry.node(), event));
+  }
+
+  private boolean hasRequired(Predicate<String> hasTerm) {
+    return requiredTerms.stream().allMatch(choices -> choices.stream().anyMatch(hasTerm));
   }
 
   private static void addAddress(List<String> terms, String kind, String address) {
     int at = address.lastIndexOf('@');
     if (at >= 0) {
-      String lower = address.toLowerCase(Locale.ROOT);
+      String name = AccountId.fold(address.substring(0, at));
       String domain = DeliveryEvent.domainOf(address);
-      terms.add(kind + lower);
       terms.add(kind + domain);
-      int plus = lower.indexOf('+');
-      if (plus > 0 && plus < at) {
-        terms.add(kind + lower.substring(0, plus) + "@" + domain);
+      int plus = name.indexOf('+');
+      for (String each : plus > 0 ? List.of(name, name.substring(0, plus)) : List.of(name)) {
+        terms.add(kind + each + "@" + domain);
+        terms.add(kind + each + "@");
       }
     }
   }
 
-  private static String addressOrDomain(String text) {
+  /** Text without an {@code @}, such as {@code ann.lee}, can be a name as well as a domain. */
+  private static List<String> addressTerms(String kind, String text) {
     if (text.strip().equals(NULL_SENDER)) {
-      return NULL_SENDER;
+      return List.of(kind + NULL_SENDER);
     }
-    String name = bare(text);
+    String name = AccountId.fold(bare(text));
     int at = name.lastIndexOf('@');
-    return (at > 0 ? name.substring(0, at + 1) : "") + DomainName.normalize(name.substring(at + 1));
+    String domain = DomainName.normalize(name.substring(at + 1));
+    return at < 0
+        ? List.of(kind + domain, kind + name + "@")
+        : List.of(kind + (at > 0 ? name.substring(0, at + 1) : "") + domain);
   }
 
   /** Converts to lower case and strips angle brackets. */

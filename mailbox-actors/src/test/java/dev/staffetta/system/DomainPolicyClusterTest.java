@@ -272,7 +272,7 @@ class DomainPolicyClusterTest {
     return await(
         mail(1)
             .trace()
-            .search(new MailTrace.Query("", recipient, "", List.of(), 0, Long.MAX_VALUE, 100)));
+            .search(new MailTrace.Query("", recipient, "", "", List.of(), 0, Long.MAX_VALUE, 100)));
   }
 
   private int inbox(AccountId account) {

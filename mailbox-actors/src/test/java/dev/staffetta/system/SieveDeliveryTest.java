@@ -516,7 +516,7 @@ class SieveDeliveryTest {
     assertThat(queues.accepted).isEmpty();
     assertThat(messages("wide", "INBOX").size()).isOne();
     MailTrace.Query query =
-        new MailTrace.Query("", "wide@example.com", "", List.of(), 0, Long.MAX_VALUE, 10);
+        new MailTrace.Query("", "wide@example.com", "", "", List.of(), 0, Long.MAX_VALUE, 10);
     Awaitility.await()
         .atMost(RunningMailSystem.timeout())
         .untilAsserted(

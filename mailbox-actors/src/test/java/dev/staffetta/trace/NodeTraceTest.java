@@ -121,7 +121,9 @@ class NodeTraceTest {
             "<m@x>",
             "id",
             "Private",
-            "why");
+            "why",
+            "ceo@d.example",
+            "Secret");
     MailTrace.Entry entry = new MailTrace.Entry(1, "node1", event);
 
     assertThat(select(entry, "", "b.example")).contains(event);
@@ -129,9 +131,18 @@ class NodeTraceTest {
         .get()
         .asString()
         .contains("ACCEPTED")
-        .doesNotContain("bob", "Private", "why");
+        .doesNotContain("bob", "Private", "why", "Secret");
     assertThat(select(entry, "bob@b.example", "a.example")).isEmpty();
     assertThat(select(entry, "", "c.example")).isEmpty();
+  }
+
+  @Test
+  void aLineWithoutFromAndSubjectIsStillRead() {
+    String line = "1\tDELIVERED\t\t\t\ta@a.example\tb@b.example\t\t\t\tINBOX\twhy\t.";
+    DeliveryEvent event = TraceLines.parse(line, "node1").orElseThrow().event();
+
+    assertThat(List.of(event.detail(), event.author(), event.subject()))
+        .containsExactly("why", "", "");
   }
 
   @Test
@@ -150,7 +161,7 @@ class NodeTraceTest {
   private static Optional<DeliveryEvent> select(
       MailTrace.Entry entry, String recipient, String domain) {
     return new TraceTerms(
-            new MailTrace.Query("", recipient, "", List.of(domain), 0, Long.MAX_VALUE, 1))
+            new MailTrace.Query("", recipient, "", "", List.of(domain), 0, Long.MAX_VALUE, 1))
         .select(entry)
         .map(MailTrace.Entry::event);
   }
@@ -183,6 +194,8 @@ class NodeTraceTest {
         "<m@far.example>",
         "",
         "",
+        "",
+        "",
         "");
   }
 
@@ -191,7 +204,7 @@ class NodeTraceTest {
     for (long until = Long.MAX_VALUE; until != 0; ) {
       TracePage page =
           trace
-              .search(new MailTrace.Query("", recipient, "", List.of(), 0, until, 37))
+              .search(new MailTrace.Query("", recipient, "", "", List.of(), 0, until, 37))
               .toCompletableFuture()
               .join();
       page.entries().forEach(entry -> found.add(entry.event().recipient()));

@@ -25,8 +25,10 @@ public record MessageEnvelope(
     List<HeaderAddress> bcc,
     Optional<String> inReplyTo,
     Optional<String> messageId) {
+  private static final int SHORT_SUBJECT_OCTETS = 2000;
+
   /** The envelope of a header that has none of these fields. */
-  static final MessageEnvelope EMPTY =
+  public static final MessageEnvelope EMPTY =
       new MessageEnvelope(
           Optional.empty(),
           Optional.empty(),
@@ -46,6 +48,23 @@ public record MessageEnvelope(
     to = List.copyOf(to);
     cc = List.copyOf(cc);
     bcc = List.copyOf(bcc);
+  }
+
+  /** The first address in From, as text; empty if there is none. */
+  public String author() {
+    return from.stream()
+        .filter(address -> !address.isGroupMark())
+        .findFirst()
+        .map(address -> address.toMailAddress().toString())
+        .orElse("");
+  }
+
+  /** The subject as text, on one line; of a very long one only the start. */
+  public String shortSubject() {
+    String octets = subject.orElse("");
+    return EncodedWords.decode(octets.substring(0, Math.min(octets.length(), SHORT_SUBJECT_OCTETS)))
+        .replace('\t', ' ')
+        .strip();
   }
 
   /** The Sender addresses, defaulting to From (RFC 9051 7.5.2). */

@@ -16,6 +16,8 @@ import java.util.function.Predicate;
  * @param id the id in the server's 250 reply
  * @param detail the reply to a refused message, a forwarding target, or the reason for filing into
  *     Junk
+ * @param author the address in the From header
+ * @param subject decoded; it is mail content, and must not be logged
  */
 public record DeliveryEvent(
     Outcome outcome,
@@ -28,7 +30,9 @@ public record DeliveryEvent(
     String messageId,
     String id,
     String folder,
-    String detail) {
+    String detail,
+    String author,
+    String subject) {
   private static final int MAX_LENGTH = 320;
 
   /** The kinds of events. Their names are stored. */
@@ -73,6 +77,8 @@ public record DeliveryEvent(
     id = sanitize(id);
     folder = sanitize(folder);
     detail = sanitize(detail);
+    author = sanitize(author);
+    subject = sanitize(subject);
   }
 
   /** The event for one recipient of a message that was refused as a whole. */
@@ -95,7 +101,26 @@ public record DeliveryEvent(
         messageId,
         "",
         "",
-        reason);
+        reason,
+        "",
+        "");
+  }
+
+  public DeliveryEvent withHeader(String newAuthor, String newSubject) {
+    return new DeliveryEvent(
+        outcome,
+        client,
+        session,
+        submitter,
+        sender,
+        recipient,
+        account,
+        messageId,
+        id,
+        folder,
+        detail,
+        newAuthor,
+        newSubject);
   }
 
   /** A Message-ID as text, from a header value that has a character per octet. */
@@ -137,7 +162,9 @@ public record DeliveryEvent(
             messageId,
             id,
             showsOutcome ? folder : "",
-            showsOutcome ? detail : ""));
+            showsOutcome ? detail : "",
+            author,
+            ownsOutcome || ownsSubmitter ? subject : ""));
   }
 
   /**

@@ -1,9 +1,14 @@
 package dev.staffetta.ports;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.google.common.base.Splitter;
 import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.vcard.SearchText;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Searches the deliveries and refusals that the nodes of the cluster have recorded. */
 public interface MailTrace {
@@ -16,9 +21,11 @@ public interface MailTrace {
   /**
    * Selects events. Empty text matches all. Times are microseconds since 1970.
    *
-   * @param sender an address, a domain, or {@code <>}
-   * @param recipient an address or a domain, either as the sender named it or that of the account
+   * @param sender that of the envelope or the From header: an address, the part before or after its
+   *     {@code @}, only a domain as {@code @example.com}, or {@code <>}
+   * @param recipient likewise, either as the sender named it or that of the account
    * @param message a Message-ID, or the id in the 250 reply
+   * @param subject words that the subject contains
    * @param domains restricts the result to what these domains' administrator may see; empty for
    *     everything
    * @param sinceMicros inclusive
@@ -29,6 +36,7 @@ public interface MailTrace {
       String sender,
       String recipient,
       String message,
+      String subject,
       List<String> domains,
       long sinceMicros,
       long untilMicros,
@@ -36,10 +44,21 @@ public interface MailTrace {
     public Query {
       domains = List.copyOf(domains);
     }
+
+    /** Tests subjects, whatever their case and accents. */
+    public Predicate<String> subjectFilter() {
+      List<String> words =
+          Splitter.on(' ').omitEmptyStrings().splitToList(SearchText.fold(subject));
+      return text -> words.isEmpty() || words.stream().allMatch(SearchText.fold(text)::contains);
+    }
   }
 
   /** An event, and when and where it happened. */
-  record Entry(long timeMicros, String node, DeliveryEvent event) {}
+  record Entry(long timeMicros, String node, DeliveryEvent event) {
+    public Instant time() {
+      return Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
+    }
+  }
 
   /**
    * One page of results.

@@ -1,5 +1,6 @@
 package dev.staffetta.domain.recipient;
 
+import dev.staffetta.domain.entity.AddressResolution;
 import dev.staffetta.domain.entity.DistributionList;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
@@ -7,6 +8,7 @@ import dev.staffetta.model.Suspension;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -71,13 +73,51 @@ public record ResolvedRecipients(
     if (accounts.keySet().containsAll(filtered)) {
       return Map.of();
     }
-    Set<MailAddress> reached = paths.expansion().leadingToAccounts(accounts.keySet());
-    reached.addAll(remote.keySet());
-    Map<AccountId, MailAddress> found = forwardersTo(reached);
+    Map<AccountId, MailAddress> found = forwardersTo(reached());
     found
         .keySet()
         .removeIf(account -> accounts.containsKey(account) || !filtered.contains(account));
     return found;
+  }
+
+  /**
+   * An account's forward to an address of this cluster.
+   *
+   * @param origin the envelope recipient that led to the account
+   */
+  public record LocalForward(MailAddress origin, AccountId account, MailAddress target) {}
+
+  /** The local forwards that lead to one of the destinations. */
+  public List<LocalForward> localForwards() {
+    List<AddressResolution.Forwarded> forwards =
+        paths.expansion().steps().values().stream()
+            .map(AliasExpansion.Lookup::resolution)
+            .filter(AddressResolution.Forwarded.class::isInstance)
+            .map(AddressResolution.Forwarded.class::cast)
+            .toList();
+    if (forwards.isEmpty()) {
+      return List.of();
+    }
+    Set<MailAddress> reached = reached();
+    Map<AccountId, MailAddress> origins = forwardersTo(reached);
+    return forwards.stream()
+        .flatMap(
+            forward ->
+                forward.targets().stream()
+                    .filter(target -> reached.contains(target) && !remote.containsKey(target))
+                    .map(
+                        target ->
+                            new LocalForward(
+                                origins.get(forward.account()), forward.account(), target)))
+        .distinct()
+        .toList();
+  }
+
+  /** The addresses that are, or lead to, a destination. */
+  private Set<MailAddress> reached() {
+    Set<MailAddress> reached = paths.expansion().leadingToAccounts(accounts.keySet());
+    reached.addAll(paths.expansion().leadingTo(remote.keySet()));
+    return reached;
   }
 
   /** Includes accounts that only forward, since they keep a message that is not forwarded. */

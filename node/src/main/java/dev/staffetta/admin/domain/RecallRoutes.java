@@ -74,7 +74,7 @@ public record RecallRoutes(Supplier<Recalls> recalls) implements Routes {
   /**
    * The deliveries to search for. It needs a Message-ID or a sender.
    *
-   * @param sender the envelope sender or its domain, as in the trace
+   * @param sender the envelope sender or the From address, or the domain of either
    * @param subject the whole subject; needs a sender
    * @param since a duration before now, a date or an RFC 3339 time
    */

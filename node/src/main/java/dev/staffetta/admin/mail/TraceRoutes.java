@@ -1,6 +1,5 @@
 package dev.staffetta.admin.mail;
 
-import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.Caller;
@@ -11,26 +10,40 @@ import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.admin.endpoint.Role;
 import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.admin.endpoint.TimeInput;
-import dev.staffetta.async.Stages;
+import dev.staffetta.delivery.MalwareDisposal;
 import dev.staffetta.model.DeliveryEvent;
+import dev.staffetta.model.DeliveryEvent.Outcome;
+import dev.staffetta.model.QueuedMessage;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.MailTrace;
+import dev.staffetta.ports.QueueAdmin;
+import dev.staffetta.recall.Recalls;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /** The admin API route that searches the deliveries and refusals of all nodes. */
 public final class TraceRoutes implements Routes {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_TEXT_LENGTH = 1000;
+
+  private static final Parameter[] TERMS = {
+    Parameter.text("from", "The envelope sender or From address, its name or domain, or <>"),
+    Parameter.text("to", "The recipient's address, name or domain"),
+    Parameter.text("message", "A Message-ID, or the id returned to the sender"),
+    Parameter.text("since", "A duration before now, a date or an RFC 3339 time"),
+    Parameter.text("until", "Like 'since', and exclusive; or the 'next' of the previous response"),
+    Parameter.number("limit", "100 by default, at most 500")
+  };
 
   public static final Operation<Void, TraceEvents> TRACE_EVENTS =
       Operation.get(
@@ -38,20 +51,29 @@ public final class TraceRoutes implements Routes {
               "traceEvents",
               "Search the deliveries and refusals of all nodes, newest first")
           .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
-          .query(
-              Parameter.text("from", "The sender's address or domain, or <>"),
-              Parameter.text("to", "The recipient's address or domain"),
-              Parameter.text("message", "A Message-ID, or the id returned to the sender"),
-              Parameter.text("since", "A duration before now, a date or an RFC 3339 time"),
-              Parameter.text(
-                  "until", "Like 'since', and exclusive; or the 'next' of the previous response"),
-              Parameter.number("limit", "100 by default, at most 500"))
+          .query(TERMS)
           .returns(TraceEvents.class);
 
-  private final Supplier<MailTrace> trace;
-  private final Supplier<Directory> directory;
+  public static final Operation<Void, TraceEvents> TRACE_SUBJECTS =
+      Operation.get(
+              "/v1/trace/subjects",
+              "traceSubjects",
+              "As traceEvents, but shows and searches subjects too")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.HANDLER)
+          .sensitive()
+          .query(TERMS)
+          .query(Parameter.text("subject", "Words in the subject; a page then has at most 100"))
+          .returns(TraceEvents.class);
 
-  /** What happened to a message for one recipient; see {@link DeliveryEvent}. */
+  private final AdminServices services;
+
+  /**
+   * What happened to a message for one recipient; see {@link DeliveryEvent}.
+   *
+   * @param status the outcome, or for a delivered message quarantined or recalled if it is
+   * @param subject only from traceSubjects, and only while the account exists
+   * @param relayed in a search by message, what the server of a forward's target has said
+   */
   public record TraceEvent(
       String time,
       String node,
@@ -65,12 +87,26 @@ public final class TraceRoutes implements Routes {
       String id,
       String session,
       String folder,
-      String detail) {
-    static TraceEvent of(Instant time, String node, DeliveryEvent event) {
+      String detail,
+      String status,
+      String headerFrom,
+      String subject,
+      Optional<QueueMessage.Recipient> relayed) {
+    /** Defaults the fields that a node of an earlier release does not send. */
+    public TraceEvent {
+      status = Objects.requireNonNullElse(status, outcome);
+      headerFrom = Objects.requireNonNullElse(headerFrom, "");
+      subject = Objects.requireNonNullElse(subject, "");
+    }
+
+    static TraceEvent of(
+        MailTrace.Entry entry, boolean isRecalled, Optional<QueueMessage.Recipient> relayed) {
+      DeliveryEvent event = entry.event();
+      String outcome = event.outcome().word();
       return new TraceEvent(
-          time.toString(),
-          node,
-          event.outcome().word(),
+          entry.time().toString(),
+          entry.node(),
+          outcome,
           event.client(),
           event.submitter(),
           event.sender(),
@@ -80,7 +116,11 @@ public final class TraceRoutes implements Routes {
           event.id(),
           event.session(),
           event.folder(),
-          event.detail());
+          event.detail(),
+          MalwareDisposal.isQuarantined(event) ? "quarantined" : isRecalled ? "recalled" : outcome,
+          event.author(),
+          event.subject(),
+          relayed);
     }
   }
 
@@ -95,91 +135,115 @@ public final class TraceRoutes implements Routes {
       List<TraceEvent> events, Optional<String> next, List<String> silentNodes) {}
 
   public TraceRoutes(AdminServices services) {
-    this.trace = services.supplier(MailTrace.class);
-    this.directory = services.supplier(Directory.class);
+    this.services = services;
   }
 
   @Override
   public List<Endpoint> endpoints() {
-    return List.of(Endpoint.of(TRACE_EVENTS, this::search));
+    return List.of(
+        Endpoint.of(TRACE_EVENTS, request -> search(request, false)),
+        Endpoint.of(TRACE_SUBJECTS, request -> search(request, true)));
   }
 
-  private CompletionStage<TraceEvents> search(AdminRequest request) {
+  private CompletionStage<TraceEvents> search(AdminRequest request, boolean showsSubjects) {
     Caller caller = request.caller();
     if (!caller.isOperator() && caller.domains().isEmpty()) {
       return CompletableFuture.completedStage(
           new TraceEvents(List.of(), Optional.empty(), List.of()));
     }
+    String subject = showsSubjects ? text(request, "subject") : "";
+    int limit = request.integer("limit").orElse(DEFAULT_LIMIT);
+    // If a page could end at a hidden entry, its cursor would confirm a guess of that subject.
     MailTrace.Query query =
         new MailTrace.Query(
             text(request, "from"),
             text(request, "to"),
             text(request, "message"),
+            subject,
             caller.isOperator() ? List.of() : caller.domains(),
             micros(request, "since").orElse(0L),
             micros(request, "until").orElse(Long.MAX_VALUE),
-            request.integer("limit").orElse(DEFAULT_LIMIT));
-    return trace
-        .get()
+            subject.isEmpty() ? limit : MailTrace.MAX_LIMIT);
+    int pageSize = subject.isEmpty() ? Integer.MAX_VALUE : Math.clamp(limit, 1, DEFAULT_LIMIT);
+    TraceScope scope = new TraceScope(request, service(Directory.class), showsSubjects);
+    Predicate<String> hasSubject = query.subjectFilter();
+    return service(MailTrace.class)
         .search(query)
         .thenCompose(
             result ->
-                withoutProtected(
-                        request,
-                        result.entries().stream()
-                            .flatMap(entry -> visible(caller, entry).stream())
-                            .toList())
+                scope
+                    .visible(result.entries())
+                    .thenApply(
+                        all ->
+                            all.stream()
+                                .filter(each -> hasSubject.test(each.shown().subject()))
+                                .limit(pageSize)
+                                .toList())
+                    .thenCompose(page -> describe(caller, query, page))
                     .thenApply(
                         events ->
                             new TraceEvents(
                                 events,
-                                Optional.of(result.nextUntilMicros())
-                                    .filter(next -> next != 0)
-                                    .map(next -> time(next).toString()),
+                                events.size() == pageSize
+                                    ? Optional.of(events.getLast().time())
+                                    : Optional.of(result.nextUntilMicros())
+                                        .filter(next -> next != 0)
+                                        .map(
+                                            next ->
+                                                Instant.EPOCH
+                                                    .plus(next, ChronoUnit.MICROS)
+                                                    .toString()),
                                 result.silentNodes())));
   }
 
-  /** Leaves out the events that concern only accounts whose mail the caller may not read. */
-  private CompletionStage<List<TraceEvent>> withoutProtected(
-      AdminRequest request, List<TraceEvent> events) {
-    Function<TraceEvent, List<String>> owners =
-        event ->
-            Stream.of(event.user(), event.account().isEmpty() ? event.to() : event.account())
-                .filter(
-                    address -> request.caller().domains().contains(DeliveryEvent.domainOf(address)))
-                .toList();
-    return Stages.mapInBatches(
-            events.stream().map(owners).flatMap(List::stream).distinct().toList(),
-            address ->
-                isProtected(request, address).thenApply(isProtected -> isProtected ? address : ""))
-        .thenApply(
-            found ->
-                events.stream()
-                    .filter(
-                        event ->
-                            owners.apply(event).isEmpty()
-                                || !found.containsAll(owners.apply(event)))
+  private CompletionStage<List<TraceEvent>> describe(
+      Caller caller, MailTrace.Query query, List<TraceScope.Visible> page) {
+    List<MailTrace.Entry> deliveries =
+        page.stream()
+            .filter(each -> each.shown().outcome() == Outcome.DELIVERED)
+            .map(TraceScope.Visible::stored)
+            .toList();
+    boolean followsForwards =
+        !query.message().isEmpty()
+            && page.stream().anyMatch(each -> each.shown().outcome() == Outcome.FORWARDED);
+    CompletionStage<List<QueuedMessage>> queued =
+        followsForwards
+            ? service(QueueAdmin.class).trace(query.message()).thenApply(QueueAdmin.Page::messages)
+            : CompletableFuture.completedStage(List.of());
+    return service(Recalls.class)
+        .recalledAmong(deliveries)
+        .thenCombine(
+            queued,
+            (recalled, outbound) ->
+                page.stream()
+                    .map(
+                        each ->
+                            TraceEvent.of(
+                                each.entry(),
+                                recalled.contains(each.stored()),
+                                relayed(caller, each.entry(), outbound)))
                     .toList());
   }
 
-  private CompletionStage<Boolean> isProtected(AdminRequest request, String address) {
-    return Stages.flatMap(
-            AccountAddressValidator.account(address).stream().toList(),
-            typed ->
-                directory
-                    .get()
-                    .findAccount(typed.mailAddress())
-                    .thenCompose(found -> Stages.map(found.stream().toList(), request::mayManage)))
-        .thenApply(allowed -> allowed.contains(false));
+  /**
+   * A tenant's queue has only what their accounts submitted, so this is where they learn what
+   * became of inbound mail that they forward. A Message-ID may be used again, so the nearest time
+   * decides.
+   */
+  private static Optional<QueueMessage.Recipient> relayed(
+      Caller caller, MailTrace.Entry entry, List<QueuedMessage> outbound) {
+    return outbound.stream()
+        .filter(mail -> entry.event().outcome() == Outcome.FORWARDED)
+        .filter(mail -> mail.forwardedBy().filter(domains -> !domains.isEmpty()).isPresent())
+        .filter(mail -> !QueueScope.isForwardedByOthers(caller, mail))
+        .sorted(Comparator.comparing(mail -> Duration.between(mail.accepted(), entry.time()).abs()))
+        .flatMap(mail -> QueueMessage.of(mail).recipients().stream())
+        .filter(recipient -> entry.event().detail().equals("to " + recipient.address()))
+        .findFirst();
   }
 
-  /** The nodes have filtered by domain; this also hides the mail of a domain's earlier owner. */
-  private static Optional<TraceEvent> visible(Caller caller, MailTrace.Entry entry) {
-    Instant time = time(entry.timeMicros());
-    return entry
-        .event()
-        .visibleTo(domain -> caller.maySee(domain, time))
-        .map(event -> TraceEvent.of(time, entry.node(), event));
+  private <T> T service(Class<T> type) {
+    return services.supplier(type).get();
   }
 
   private static String text(AdminRequest request, String name) {
@@ -199,9 +263,5 @@ public final class TraceRoutes implements Routes {
             time ->
                 TimeUnit.SECONDS.toMicros(time.getEpochSecond())
                     + time.get(ChronoField.MICRO_OF_SECOND));
-  }
-
-  private static Instant time(long micros) {
-    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
   }
 }

@@ -192,7 +192,8 @@ final class RecallCommand implements Runnable {
     @Option(
         names = "--from",
         paramLabel = "SENDER",
-        description = "The envelope sender or its domain, as 'staffetta trace' shows it.")
+        description =
+            "The envelope sender or From address, or its domain, as 'staffetta trace' shows it.")
     private Optional<String> sender = Optional.empty();
 
     @Option(

@@ -41,14 +41,21 @@ public final class TraceCommand implements Callable<Integer> {
   @Option(
       names = {"--from", "--sender"},
       paramLabel = "ADDRESS",
-      description = "The envelope sender, its domain, or '<>' for bounces.")
+      description = "The envelope sender or From address, its name or domain, or '<>' for bounces.")
   private Optional<String> from = Optional.empty();
 
   @Option(
       names = {"--to", "--recipient"},
       paramLabel = "ADDRESS",
-      description = "The recipient, the account that it leads to, or a domain.")
+      description = "The recipient, the account that it leads to, or the name or domain of either.")
   private Optional<String> to = Optional.empty();
+
+  @Option(
+      names = "--subject",
+      paramLabel = "WORDS",
+      description =
+          "Words in the subject, or '' for any. Shows subjects, and is recorded in the audit log.")
+  private Optional<String> subject = Optional.empty();
 
   @Option(
       names = "--since",
@@ -76,11 +83,13 @@ public final class TraceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     Map<String, String> query = new TreeMap<>();
-    Map.of("message", message, "from", from, "to", to, "since", since, "until", until)
+    Map.of(
+            "message", message, "from", from, "to", to, "subject", subject, "since", since, "until",
+            until)
         .forEach((name, value) -> value.ifPresent(text -> query.put(name, text)));
     if (query.isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "give a MESSAGE-ID, --from, --to or --since");
+          spec.commandLine(), "give a MESSAGE-ID, --from, --to, --subject or --since");
     }
     if (limit < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be at least 1");

@@ -6,6 +6,7 @@ import dev.staffetta.admin.mail.TraceRoutes;
 import dev.staffetta.cli.client.AdminCall;
 import dev.staffetta.cli.client.AdminClient;
 import dev.staffetta.cli.client.CommandFailedException;
+import dev.staffetta.node.ControlCharacterEscaper;
 import dev.staffetta.ports.MailTrace;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -31,7 +32,9 @@ record TraceSearch(
   /** Fetches pages until it has the newest {@code limit} events, or all. */
   static TraceSearch run(AdminClient client, Map<String, String> query, int limit)
       throws CommandFailedException {
-    AdminCall<TraceRoutes.TraceEvents> next = client.request(TraceRoutes.TRACE_EVENTS);
+    AdminCall<TraceRoutes.TraceEvents> next =
+        client.request(
+            query.containsKey("subject") ? TraceRoutes.TRACE_SUBJECTS : TraceRoutes.TRACE_EVENTS);
     query.forEach(next::query);
     List<TraceRoutes.TraceEvent> events = new ArrayList<>();
     Set<String> silent = new TreeSet<>();
@@ -77,12 +80,18 @@ record TraceSearch(
         "%s  %s  from <%s>%s"
             .formatted(
                 Instant.parse(event.time()).truncatedTo(ChronoUnit.SECONDS),
-                event.outcome(),
+                event.status(),
                 event.from(),
                 event.to().isEmpty() ? "" : " to <" + event.to() + ">"));
     line(out, "folder", event.folder());
     line(out, "account", event.account().equalsIgnoreCase(event.to()) ? "" : event.account());
     line(out, "detail", event.detail());
+    event
+        .relayed()
+        .ifPresent(
+            target -> line(out, target.state(), ControlCharacterEscaper.escape(target.reply())));
+    line(out, "From", event.headerFrom().equalsIgnoreCase(event.from()) ? "" : event.headerFrom());
+    line(out, "Subject", ControlCharacterEscaper.escape(event.subject()));
     line(out, "Message-ID", event.messageId());
     line(
         out,

@@ -2,6 +2,7 @@ package dev.staffetta.smtp.message;
 
 import dev.staffetta.config.SmtpSettings;
 import dev.staffetta.mime.BinaryPolicy;
+import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Envelope;
 import dev.staffetta.model.MailAddress;
@@ -43,7 +44,7 @@ public final class SmtpMessageReceiver {
   private Optional<SpoolingState> currentMessage = Optional.empty();
 
   private final Optional<InboundChecker> inboundChecker;
-  private final MessageIdSniffer messageIdSniffer = new MessageIdSniffer();
+  private final HeaderSniffer headerSniffer = new HeaderSniffer();
 
   /** The client's IP address. */
   private String clientAddress = "";
@@ -80,7 +81,7 @@ public final class SmtpMessageReceiver {
       Optional<DefaultHeaderFields> defaultFields,
       String owner) {
     discard();
-    messageIdSniffer.clear();
+    headerSniffer.clear();
     clientAddress = arrival.client().getHostAddress();
     int maxHops = settings.maxReceivedFields();
     IncomingHeaderFilter headerFilter =
@@ -104,7 +105,7 @@ public final class SmtpMessageReceiver {
   /** Appends octets to the spool. The stage completes when more may be appended. */
   public CompletionStage<Done> append(ByteString octets) {
     SpoolingState current = currentMessage.orElseThrow();
-    messageIdSniffer.offer(octets);
+    headerSniffer.offer(octets);
     ByteString filtered = applyInboundCheck(current, current.headerFilter.take(octets));
     return toDone(filtered.isEmpty() ? COMPLETED : current.writer.append(filtered));
   }
@@ -124,9 +125,9 @@ public final class SmtpMessageReceiver {
     return appended.thenApply(taken -> Done.done());
   }
 
-  /** The Message-ID of the most recently started message; empty if it is not known. */
-  public String messageId() {
-    return messageIdSniffer.messageId();
+  /** The header of the most recently started message, as far as it is known. */
+  public MessageEnvelope header() {
+    return headerSniffer.envelope();
   }
 
   /** Discards the message being spooled, if any. */

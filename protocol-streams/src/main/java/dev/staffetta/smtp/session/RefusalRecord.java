@@ -1,5 +1,6 @@
 package dev.staffetta.smtp.session;
 
+import dev.staffetta.mime.MessageEnvelope;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.model.MailAddress;
@@ -15,7 +16,7 @@ import org.apache.pekko.Done;
  * The effect that records a refused sender, recipient or message in the delivery log.
  *
  * @param recipients empty if MAIL was refused
- * @param isOfMessage whether message data had begun, so that its Message-ID may be known
+ * @param isOfMessage whether message data had begun, so that its header may be known
  */
 record RefusalRecord(
     MailClient client,
@@ -29,7 +30,8 @@ record RefusalRecord(
 
   @Override
   public CompletionStage<Done> run(SmtpEnvironment environment) {
-    String messageId = isOfMessage ? environment.message().messageId() : "";
+    MessageEnvelope header = isOfMessage ? environment.message().header() : MessageEnvelope.EMPTY;
+    String messageId = header.messageId().map(DeliveryEvent::messageIdOf).orElse("");
     String reason = reply.code() + " " + reply.status() + " " + String.join(" ", reply.lines());
     List<String> names =
         recipients.isEmpty()
@@ -42,13 +44,14 @@ record RefusalRecord(
           .log()
           .record(
               DeliveryEvent.refusal(
-                  reply.code() < FIRST_PERMANENT_CODE,
-                  client,
-                  submitter,
-                  sender,
-                  recipient,
-                  messageId,
-                  reason));
+                      reply.code() < FIRST_PERMANENT_CODE,
+                      client,
+                      submitter,
+                      sender,
+                      recipient,
+                      messageId,
+                      reason)
+                  .withHeader(header.author(), header.shortSubject()));
     }
     return CompletableFuture.completedStage(Done.done());
   }
