@@ -5,6 +5,7 @@ import dev.staffetta.relay.OutboundConnectionLimiter.DestinationHealth;
 import dev.staffetta.relay.RelayQueueCommand.ConnectFailed;
 import dev.staffetta.relay.pool.SourceSelector;
 import dev.staffetta.relay.route.TlsRequirement;
+import dev.staffetta.smtp.client.RemoteReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -70,6 +71,9 @@ final class DestinationState {
 
   /** The number of consecutive connections that failed or were lost. */
   int failures;
+
+  /** Why the last of them could not be opened. Other replies may name another tenant's mail. */
+  Optional<RemoteReply> lastError = Optional.empty();
 
   boolean hasWorked;
 
@@ -230,6 +234,15 @@ final class DestinationState {
                     .map(slots -> "all connections to these servers are in use"));
   }
 
+  /** Why no connection is opened before {@link #restsUntilMillis}; empty outside a backoff. */
+  Optional<String> backoffReason(long nowMillis) {
+    return failures > 0 && nowMillis < restsUntilMillis && !isOpen(nowMillis)
+        ? Optional.of(
+            "waits for the destination, whose last connection failed"
+                + lastError.map(error -> ": " + error.text()).orElse(""))
+        : Optional.empty();
+  }
+
   boolean isThrottled() {
     return anyLane(lane -> throttleReason(lane).isPresent());
   }
@@ -245,7 +258,8 @@ final class DestinationState {
   }
 
   /** Records a failed or lost connection; concurrent failures count as one. */
-  void failed(long nowMillis, QueueItemTransitions transitions) {
+  void failed(Optional<RemoteReply> error, long nowMillis, QueueItemTransitions transitions) {
+    lastError = error;
     if (nowMillis >= restsUntilMillis) {
       failures++;
       restsUntilMillis = nowMillis + transitions.destinationBackoff(name, failures).toMillis();
@@ -261,7 +275,7 @@ final class DestinationState {
       failures = Math.min(failures, MAX_POOL_BACKOFF_DOUBLINGS);
     }
     if (connectFailure.reply().isTemporary()) {
-      failed(nowMillis, transitions);
+      failed(Optional.of(connectFailure.reply()), nowMillis, transitions);
     }
     failure = Optional.of(connectFailure);
     isTlsAtFault =

@@ -285,7 +285,7 @@ final class QueueConnectionManager {
     destination.laneOf(before).throttle.onPermitted(now.toEpochMilli());
     attempt.tries().forEach(result -> log(before, result));
     if (attempt.isConnectionAtFault()) {
-      destination.failed(now.toEpochMilli(), queueContext.progress());
+      destination.failed(Optional.empty(), now.toEpochMilli(), queueContext.progress());
     } else if (destination.markWorking(completed.connection())) {
       log.info("{}: {} is reachable", queueContext.id(), destination.name);
     }

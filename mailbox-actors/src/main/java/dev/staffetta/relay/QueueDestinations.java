@@ -4,6 +4,7 @@ import com.google.common.collect.MapMaker;
 import dev.staffetta.relay.RelayQueueCommand.Signal;
 import dev.staffetta.relay.route.RouteName;
 import dev.staffetta.store.content.SmallContent;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -106,23 +107,32 @@ final class QueueDestinations {
    */
   UnaryOperator<List<QueueItem>> waitReasons() {
     long now = queueContext.millis();
-    Map<String, String> byLane = new HashMap<>();
+    Map<String, UnaryOperator<QueueItem>> byLane = new HashMap<>();
     for (DestinationState destination : destinationsByName.values()) {
+      Instant retry = Instant.ofEpochMilli(destination.restsUntilMillis);
       for (TenantLane lane : destination.lanes()) {
+        String name = TenantLane.name(destination.name, lane.tenant);
+        destination
+            .backoffReason(now)
+            .ifPresent(
+                reason ->
+                    byLane.put(
+                        name,
+                        item ->
+                            item.waitingFor(reason)
+                                .withNext(item.failures(), retry, item.isWarned(), true)));
         destination
             .waitReason(lane)
-            .ifPresent(
-                reason -> byLane.put(TenantLane.name(destination.name, lane.tenant), reason));
+            .ifPresent(reason -> byLane.put(name, item -> item.waitingFor(reason)));
       }
     }
     return items ->
         items.stream()
             .map(
                 item ->
-                    Optional.ofNullable(byLane.get(item.mail().laneName()))
-                        .filter(reason -> QueueChange.dueMillis(item) <= now)
-                        .map(item::waitingFor)
-                        .orElse(item))
+                    QueueChange.dueMillis(item) <= now && !item.waiting().isEmpty()
+                        ? byLane.getOrDefault(item.mail().laneName(), same -> same).apply(item)
+                        : item)
             .toList();
   }
 

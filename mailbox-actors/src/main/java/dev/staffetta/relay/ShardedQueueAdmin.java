@@ -264,7 +264,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
         range,
         range.from(),
         0,
-        new Changed(0, 0, Optional.empty(), 0));
+        new Changed(0, 0, 0, Optional.empty(), 0));
   }
 
   /**
@@ -276,7 +276,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
 
   private CompletionStage<Changed> changeEach(Change change, List<QueuedMessage> messages) {
     CompletionStage<Changed> total =
-        CompletableFuture.completedStage(new Changed(0, 0, Optional.empty(), 0));
+        CompletableFuture.completedStage(new Changed(0, 0, 0, Optional.empty(), 0));
     for (QueuedMessage message : messages) {
       total =
           total.thenCompose(
@@ -291,6 +291,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
                               new Changed(
                                   soFar.changed() + done.changed(),
                                   soFar.busy() + done.busy(),
+                                  soFar.held() + done.held(),
                                   Optional.empty(),
                                   0)));
     }
@@ -319,7 +320,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
               if (changed + busy == 0) {
                 throw notFound("no message " + id + " waits", all.unresponsive());
               }
-              return new Changed(changed, busy, Optional.empty(), 0);
+              return new Changed(changed, busy, 0, Optional.empty(), 0);
             });
   }
 
@@ -334,7 +335,8 @@ final class ShardedQueueAdmin implements QueueAdmin {
     }
     if (soFar.changed() + soFar.busy() >= MAX_PAGE_SIZE || steps >= MAX_QUERIES_PER_CALL) {
       return CompletableFuture.completedStage(
-          new Changed(soFar.changed(), soFar.busy(), Optional.of(position.toString()), 0));
+          new Changed(
+              soFar.changed(), soFar.busy(), soFar.held(), Optional.of(position.toString()), 0));
     }
     return this.<OperationResult>askInRange(
             range,
@@ -352,7 +354,11 @@ final class ShardedQueueAdmin implements QueueAdmin {
               if (answer.isEmpty()) {
                 return CompletableFuture.completedStage(
                     new Changed(
-                        soFar.changed(), soFar.busy(), range.cursorAfter(position.queue()), 1));
+                        soFar.changed(),
+                        soFar.busy(),
+                        soFar.held(),
+                        range.cursorAfter(position.queue()),
+                        1));
               }
               OperationResult done = answer.get();
               return change(
@@ -365,6 +371,7 @@ final class ShardedQueueAdmin implements QueueAdmin {
                   new Changed(
                       soFar.changed() + done.changed(),
                       soFar.busy() + done.busy(),
+                      soFar.held() + done.held(),
                       Optional.empty(),
                       0));
             });
@@ -481,7 +488,8 @@ final class ShardedQueueAdmin implements QueueAdmin {
         item.isHeldOrParked(),
         item.waitsForDestination(),
         item.attempts().stream().map(ShardedQueueAdmin::attempt).toList(),
-        mail.provenance().map(Provenance::domains));
+        mail.provenance().map(Provenance::domains),
+        item.sender().filter(any -> item.holdMark().isParked() && !item.waiting().isEmpty()));
   }
 
   private static QueuedMessage.Recipient recipient(RecipientState recipient) {

@@ -170,6 +170,18 @@ class ShardedQueueAdminTest {
   }
 
   @Test
+  void mailForADestinationThatIsDownSaysWhyAndUntilWhenItWaits() {
+    relay.send("m1@example.com", "bob@one.example");
+    tried("one.example", 1);
+    relay.send("m2@example.com", "carol@one.example");
+
+    QueuedMessage later = trace("m2@example.com").get(0);
+
+    assertThat(later.recipients().get(0).reply()).contains("connection refused");
+    assertThat(later.nextAttempt()).isAfter(later.accepted());
+  }
+
+  @Test
   void retryAndFlushTriggerAnImmediateAttempt() {
     relay.send("m1@example.com", "bob@one.example");
     relay.send("m2@example.com", "carol@two.example");

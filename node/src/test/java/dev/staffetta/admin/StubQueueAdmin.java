@@ -136,12 +136,12 @@ public final class StubQueueAdmin implements QueueAdmin {
       }
       boolean isBusy = single.id().toString().equals(BUSY);
       return CompletableFuture.completedStage(
-          new Changed(isBusy ? 0 : 1, isBusy ? 1 : 0, Optional.empty(), 0));
+          new Changed(isBusy ? 0 : 1, isBusy ? 1 : 0, 0, Optional.empty(), 0));
     }
     return CompletableFuture.completedStage(
         after.isEmpty()
-            ? new Changed(2, 0, Optional.of("half"), 0)
-            : new Changed(0, 1, Optional.empty(), silent));
+            ? new Changed(2, 0, 0, Optional.of("half"), 0)
+            : new Changed(0, 1, 0, Optional.empty(), silent));
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param attempts the most recent attempts, oldest first
  * @param forwardedBy the local domains whose aliases and accounts lead to the recipients; unknown
  *     for a message queued by release 0.2.0 or earlier
+ * @param heldSender the account or domain whose hold it waits for
  */
 public record QueuedMessage(
     ContentId id,
@@ -41,7 +42,8 @@ public record QueuedMessage(
     boolean isHeld,
     boolean waitsForDestination,
     List<Attempt> attempts,
-    Optional<Set<String>> forwardedBy) {
+    Optional<Set<String>> forwardedBy,
+    Optional<Sender> heldSender) {
   public QueuedMessage {
     recipients = List.copyOf(recipients);
     attempts = List.copyOf(attempts);
@@ -82,6 +84,7 @@ public record QueuedMessage(
         isHeld,
         waitsForDestination,
         attempts,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -126,10 +126,11 @@ public interface QueueAdmin {
    * The result of a change.
    *
    * @param busy the number of messages skipped because they are being sent
+   * @param held the number of messages skipped because they, or their sender, are held
    * @param next the cursor to continue from; empty when done
    * @param silent the number of queues that did not answer and were skipped
    */
-  record Changed(long changed, long busy, Optional<String> next, int silent) {}
+  record Changed(long changed, long busy, long held, Optional<String> next, int silent) {}
 
   /**
    * The sizes of the queues.

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param nextAttempt when the next attempt is due; empty if it is held or no longer queued
  * @param waitsForDestination whether its last failure concerned the whole destination rather than
  *     this message
+ * @param heldSender the account or domain whose hold it waits for; see listHolds
  */
 public record QueueMessage(
     String id,
@@ -37,7 +38,8 @@ public record QueueMessage(
     Optional<String> nextAttempt,
     boolean waitsForDestination,
     List<Recipient> recipients,
-    List<Attempt> attempts) {
+    List<Attempt> attempts,
+    Optional<String> heldSender) {
   public QueueMessage {
     recipients = List.copyOf(recipients);
     attempts = List.copyOf(attempts);
@@ -135,7 +137,8 @@ public record QueueMessage(
             : Optional.empty(),
         mail.waitsForDestination(),
         mail.recipients().stream().map(recipient -> recipient(mail, recipient)).toList(),
-        mail.attempts().stream().map(QueueMessage::attempt).toList());
+        mail.attempts().stream().map(QueueMessage::attempt).toList(),
+        mail.heldSender().map(Object::toString));
   }
 
   private static String state(QueuedMessage mail) {

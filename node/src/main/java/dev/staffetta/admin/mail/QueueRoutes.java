@@ -264,7 +264,11 @@ public final class QueueRoutes implements Routes {
                     .thenApply(
                         done ->
                             new QueueAdmin.Changed(
-                                done.changed(), done.busy(), page.next(), page.silent())));
+                                done.changed(),
+                                done.busy(),
+                                done.held(),
+                                page.next(),
+                                page.silent())));
   }
 
   /**

@@ -184,7 +184,10 @@ public final class QueueCommand implements Runnable {
             + result
             + (changed.busy() == 0
                 ? ""
-                : "; " + changed.busy() + " skipped because delivery is in progress"));
+                : "; " + changed.busy() + " skipped because delivery is in progress")
+            + (changed.held() == 0
+                ? ""
+                : "; " + changed.held() + " still held (see 'staffetta held list')"));
     QueueFormatter.printUnavailableQueues(out, changed.silent());
     out.flush();
   }
@@ -202,6 +205,7 @@ public final class QueueCommand implements Runnable {
     return new QueueAdmin.Changed(
         batches.stream().mapToLong(QueueAdmin.Changed::changed).sum(),
         batches.stream().mapToLong(QueueAdmin.Changed::busy).sum(),
+        batches.stream().mapToLong(QueueAdmin.Changed::held).sum(),
         Optional.empty(),
         batches.stream().mapToInt(QueueAdmin.Changed::silent).sum());
   }

@@ -114,6 +114,10 @@ final class QueueFormatter {
             ? ""
             : ", tried " + message.failures() + (message.failures() == 1 ? " time" : " times");
     return message.state()
+        + message
+            .heldSender()
+            .map(sender -> " with all mail of " + sender + " (see 'staffetta held list')")
+            .orElse("")
         + tries
         + message.nextAttempt().map(at -> ", next attempt " + at).orElse("")
         + (message.nextAttempt().isPresent() && message.waitsForDestination()
