@@ -3,6 +3,7 @@ package dev.staffetta.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.staffetta.cli.CommandRun;
 import dev.staffetta.cli.Staffetta;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
@@ -16,6 +17,37 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class PlansTest {
   @RegisterExtension static final TenantNodeFixture NODE = new TenantNodeFixture();
   private static final String PASSWORD = "{'password':'" + TestNode.PASSWORD + "'}";
+
+  @Test
+  void aSizeWithoutItsUnitOrADomainWithoutADotIsRefused() {
+    ApiClient root = NODE.root();
+    NODE.tenant("units.example", "ann");
+    assertThat(
+            List.of(
+                root.send("PATCH /v1/plans/units", "{'limits':{'max-storage':'50'}}").body(),
+                root.send(
+                        "PATCH /v1/domains/units.example/settings",
+                        "{'settings':{'quarantine-size':' 50'}}")
+                    .body(),
+                root.send("POST /v1/apply", "{'plans':{'units':{'max-storage':50}}}").body(),
+                root.send(
+                        "POST /v1/apply",
+                        "{'domains':{'units.example':{'accounts':{'ann':{'quota':50}}}}}")
+                    .body(),
+                CommandRun.of(NODE.node(), "account", "quota", "ann@units.example", "50").err()))
+        .allMatch(answer -> answer.contains("needs a unit, as in 50 MB or 50 GB"));
+    root.ok(
+        "PATCH /v1/domains/units.example/settings", "{'settings':{'max-storage':'5000000000'}}");
+
+    assertThat(
+            List.of(
+                root.send("PUT /v1/domains/acme", "").body(),
+                root.send("PUT /v1/domains/acme/alias-of", "{'target':'units.example'}").body(),
+                root.send("POST /v1/apply", "{'domains':{'acme':{}}}").body(),
+                root.send("POST /v1/accounts/import?make-domains=true", "ann@acme,a password")
+                    .body()))
+        .allMatch(answer -> answer.contains("not a whole domain"));
+  }
 
   @Test
   void aChangedPlanAppliesToItsDomainsAndATenantCannotLeaveIt() throws IOException {

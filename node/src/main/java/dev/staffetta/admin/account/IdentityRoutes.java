@@ -206,7 +206,7 @@ public final class IdentityRoutes implements Routes {
    * domain behind.
    */
   private CompletionStage<Boolean> link(AdminRequest request) {
-    String domain = request.domain();
+    String domain = AddressValidator.requireQualified(request.domain());
     String target =
         AddressValidator.domain(required(request.body(AliasOfBody.class).target(), "target"));
     request.requireDomain(target);

@@ -5,6 +5,7 @@ import dev.staffetta.admin.apply.ApplyResult.Change;
 import dev.staffetta.admin.apply.Declaration.At;
 import dev.staffetta.admin.apply.Declaration.Domain;
 import dev.staffetta.admin.apply.Step.Phase;
+import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.domain.plan.PlanTable;
 import dev.staffetta.model.DomainSettings;
 import dev.staffetta.ports.AliasDomains;
@@ -101,6 +102,7 @@ public final class Planner {
   private void planDomain(Domain domain) {
     String name = domain.name();
     if (!current.hosted().containsKey(name)) {
+      problems.check(domain.line(), () -> AddressValidator.requireQualified(name));
       steps.add(
           Step.of(
               Phase.ADD_DOMAINS,

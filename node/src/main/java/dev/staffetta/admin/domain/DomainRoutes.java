@@ -1,6 +1,7 @@
 package dev.staffetta.admin.domain;
 
 import dev.staffetta.admin.cluster.AdminOperations;
+import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.endpoint.DirectoryListRoute;
@@ -122,7 +123,9 @@ public final class DomainRoutes implements Routes {
                         .page(catalog.get(), query)
                         .thenApply(page -> page.map(DomainCatalog.Entry::domain)))
             .serve(LIST_DOMAINS, name -> name),
-        Endpoint.action(ADD_DOMAIN, request -> directory.addDomain(request.domain())),
+        Endpoint.action(
+            ADD_DOMAIN,
+            request -> directory.addDomain(AddressValidator.requireQualified(request.domain()))),
         Endpoint.action(REMOVE_DOMAIN, request -> directory.removeDomain(request.domain())),
         Endpoint.of(
             GET_DNS_RECORDS,

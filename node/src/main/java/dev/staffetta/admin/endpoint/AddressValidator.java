@@ -3,6 +3,7 @@ package dev.staffetta.admin.endpoint;
 import dev.staffetta.config.DomainName;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.MailAddress;
+import dev.staffetta.model.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -37,6 +38,19 @@ public final class AddressValidator {
       throw new IllegalArgumentException("'" + text + "' is not a domain; write it as example.com");
     }
     return ascii;
+  }
+
+  /**
+   * Refuses to add a domain that no other server could send to (RFC 5321 2.3.5). Such a domain that
+   * exists already can still be managed.
+   */
+  public static String requireQualified(String domain) {
+    if (!domain.contains(".") && !domain.equals("localhost")) {
+      throw new Refusal(
+          Refusal.Code.CANNOT,
+          "'%s' is not a whole domain; write it as %s.com".formatted(domain, domain));
+    }
+    return domain;
   }
 
   /** Validates and normalizes the address of an account or alias. */
