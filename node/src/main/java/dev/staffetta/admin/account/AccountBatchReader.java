@@ -4,8 +4,10 @@ import dev.staffetta.model.Refusal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.ObjLongConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Turns a whole CSV file into requests for {@link AccountImporter}, which sees neither the header
@@ -14,13 +16,22 @@ import java.util.function.ObjLongConsumer;
  * <p>Not thread-safe.
  */
 public final class AccountBatchReader {
+  /** Several words, of which the first begins with a capital if its script has any. */
+  private static final Pattern PERSONAL_NAME =
+      Pattern.compile("[\\p{Lu}\\p{Lo}][\\p{L}\\p{M}'’.,-]*+ [\\p{L}\\p{M}'’., -]*+");
 
   private final AccountCsvReader rows;
   private final AccountCsvOptions options;
 
   /** Reads the lines of a file from its beginning. */
   public AccountBatchReader(Iterator<String> lines, AccountCsvOptions options) {
-    this.rows = new AccountCsvReader(lines, 1, options.invites());
+    this(lines, options, Optional.empty());
+  }
+
+  /** The same, with a domain for the addresses that have none. */
+  AccountBatchReader(Iterator<String> lines, AccountCsvOptions options, Optional<String> domain) {
+    this.rows =
+        new AccountCsvReader(lines, 1, new AccountCsvParser(true, options.invites(), domain));
     this.options = options;
   }
 
@@ -60,6 +71,7 @@ public final class AccountBatchReader {
       } else if (row instanceof AccountCsvParser.Row.Account given) {
         AccountCsvParser.Row.Account account = options.withDefaultScheme(given);
         try {
+          requireNotName(given.password());
           ImportedAccount valid = ImportedAccount.of(account, options);
           check.accept(valid, line);
           text = format(account, valid.name());
@@ -75,6 +87,16 @@ public final class AccountBatchReader {
   /** The names of the columns that are not imported, once the header row has been read. */
   public List<String> unknownColumns() {
     return rows.unknownColumns();
+  }
+
+  /**
+   * Where passwords are optional, a list without a header may as well have names in their place.
+   */
+  private void requireNotName(String password) {
+    if (options.invites() && !rows.hasHeader() && PERSONAL_NAME.matcher(password).matches()) {
+      throw new IllegalArgumentException(
+          "the second field looks like a name; say what it is in a first line, 'address,name' or 'address,password'");
+    }
   }
 
   private static String format(AccountCsvParser.Row.Account row, String name) {

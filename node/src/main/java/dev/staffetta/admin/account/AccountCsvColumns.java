@@ -64,10 +64,11 @@ public final class AccountCsvColumns {
               Pattern.compile(
                   "(display|full|real)?name|anzeigename|nome?|nombre|naam|nom(e|bre)completo|nomcomplet|nomevisualizzato|שם(מלא)?|الاسم"),
           Column.FIRST_NAME,
-              Pattern.compile("(first|given|fore|vor)name|prénom|voornaam|שםפרטי|الاسمالأول"),
+              Pattern.compile(
+                  "(first|given|fore|vor)name|prénom|primeironome|nomepróprio|voornaam|שםפרטי|الاسمالأول"),
           Column.LAST_NAME,
               Pattern.compile(
-                  "(last|family|sur|nach)name|cognome|apellidos?|achternaam|שםמשפחה|اسمالعائلة"),
+                  "(last|family|sur|nach)name|cognome|apell?idos?|sobrenome|últimonome|nomdefamille|familienname|achternaam|שםמשפחה|اسمالعائلة"),
           Column.STATUS, Pattern.compile("blockcredential|accountenabled|status"),
           Column.QUOTA, Pattern.compile("(mail|mailbox)?quota(in)?([kmgt]i?b|bytes)?"));
 

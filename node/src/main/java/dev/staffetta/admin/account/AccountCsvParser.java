@@ -35,6 +35,7 @@ public final class AccountCsvParser {
 
   private final Map<String, Long> lineNumberByAddress = new HashMap<>();
   private final boolean isPasswordOptional;
+  private final Optional<String> defaultDomain;
   private boolean isHeaderAllowed;
   private int titleCount;
   private Optional<AccountCsvColumns> header = Optional.empty();
@@ -46,10 +47,12 @@ public final class AccountCsvParser {
    * @param isBeginning whether the input may start with a title and a header row
    */
   public AccountCsvParser(boolean isBeginning) {
-    this(isBeginning, false);
+    this(isBeginning, false, Optional.empty());
   }
 
-  AccountCsvParser(boolean isBeginning, boolean isPasswordOptional) {
+  AccountCsvParser(
+      boolean isBeginning, boolean isPasswordOptional, Optional<String> defaultDomain) {
+    this.defaultDomain = defaultDomain;
     this.isPasswordOptional = isPasswordOptional;
     this.isHeaderAllowed = isBeginning;
   }
@@ -129,6 +132,10 @@ public final class AccountCsvParser {
     return header.map(AccountCsvColumns::unknown).orElse(List.of());
   }
 
+  boolean hasHeader() {
+    return header.isPresent();
+  }
+
   private static String withoutBom(String line) {
     return line.startsWith("\uFEFF") ? line.substring(1) : line;
   }
@@ -144,7 +151,10 @@ public final class AccountCsvParser {
                 ? FOUR_COLUMNS
                 : TWO_COLUMNS);
     int columnCount = columns.count();
-    String address = CharMatcher.whitespace().trimFrom(columns.address(row));
+    String typed = CharMatcher.whitespace().trimFrom(columns.address(row));
+    // A single word without a header may be a title.
+    boolean isName = !typed.isEmpty() && !typed.contains("@") && (hasHeader() || row.size() > 1);
+    String address = typed + defaultDomain.filter(any -> isName).map("@"::concat).orElse("");
     boolean isMasked = AccountCsvColumns.isMasked(columns.text(Column.PASSWORD, row));
     String password = isMasked ? "" : columns.text(Column.PASSWORD, row);
     if (address.contains("\n") || password.contains("\n")) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
@@ -26,13 +27,24 @@ final class AccountCsvReader {
    * recognized only if that is line 1.
    */
   AccountCsvReader(Iterator<String> lines, long firstLine, boolean isPasswordOptional) {
+    this(
+        lines,
+        firstLine,
+        new AccountCsvParser(firstLine == 1, isPasswordOptional, Optional.empty()));
+  }
+
+  AccountCsvReader(Iterator<String> lines, long firstLine, AccountCsvParser parser) {
     this.lines = lines;
-    this.parser = new AccountCsvParser(firstLine == 1, isPasswordOptional);
+    this.parser = parser;
     this.nextLine = firstLine;
   }
 
   List<String> unknownColumns() {
     return parser.unknownColumns();
+  }
+
+  boolean hasHeader() {
+    return parser.hasHeader();
   }
 
   boolean hasNext() {

@@ -1,6 +1,7 @@
 package dev.staffetta.admin.account;
 
 import dev.staffetta.admin.endpoint.AdminRequest;
+import dev.staffetta.admin.endpoint.Parameter;
 import dev.staffetta.csv.CsvEncoding;
 import dev.staffetta.memory.RequestMemory;
 import dev.staffetta.ports.Directory;
@@ -8,6 +9,7 @@ import dev.staffetta.ports.DomainSettingsStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,6 +29,9 @@ public final class AccountCsvUpload {
       "the file has more than 50,000 lines or 4 MiB; split it into smaller files, or have the"
           + " operator run 'staffetta account import'";
 
+  static final Parameter DOMAIN =
+      Parameter.text("domain", "The domain of addresses that have none");
+
   private AccountCsvUpload() {}
 
   static CompletionStage<List<AccountBatchReader.Batch>> parse(AdminRequest request) {
@@ -43,15 +48,17 @@ public final class AccountCsvUpload {
   private static <T> CompletionStage<T> read(
       AdminRequest request, Function<AccountBatchReader, T> use) {
     AccountCsvOptions options = AccountCsvOptions.of(request);
+    Optional<String> domain = request.queryDomain();
     return CompletableFuture.supplyAsync(
-        () -> use.apply(reader(CsvEncoding.decode(request.bytes().toArray()), options)));
+        () -> use.apply(reader(CsvEncoding.decode(request.bytes().toArray()), options, domain)));
   }
 
-  private static AccountBatchReader reader(String csv, AccountCsvOptions options) {
+  private static AccountBatchReader reader(
+      String csv, AccountCsvOptions options, Optional<String> domain) {
     if (csv.lines().skip(MAX_LINES).findAny().isPresent()) {
       throw new IllegalArgumentException(TOO_LARGE);
     }
-    return new AccountBatchReader(csv.lines().iterator(), options);
+    return new AccountBatchReader(csv.lines().iterator(), options, domain);
   }
 
   private static List<AccountBatchReader.Batch> batches(

@@ -1,12 +1,16 @@
 package dev.staffetta.admin.account;
 
+import com.google.common.collect.Maps;
 import dev.staffetta.account.password.RandomSecret;
+import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
+import dev.staffetta.model.DomainSettings;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.DisplayNames;
+import dev.staffetta.ports.DomainSettingsStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -41,6 +47,7 @@ public final class AccountImporter {
   private final Directory directory;
   private final boolean createsDomains;
   private final Supplier<DisplayNames> names;
+  private final Supplier<DomainSettingsStore> settings;
   private final AdminRequest request;
   private final AccountCsvOptions options;
 
@@ -55,11 +62,13 @@ public final class AccountImporter {
   AccountImporter(
       Directory directory,
       Supplier<DisplayNames> names,
+      Supplier<DomainSettingsStore> settings,
       boolean createsDomains,
       AdminRequest request) {
     this.directory = directory;
     this.createsDomains = createsDomains;
     this.names = names;
+    this.settings = settings;
     this.request = request;
     this.options = AccountCsvOptions.of(request);
   }
@@ -129,12 +138,44 @@ public final class AccountImporter {
       entry(rows.nextLine(), rows.next()).ifPresent(entries::add);
     }
     return createDomains(entries)
+        .thenCompose(done -> mayReachLimit(entries))
         .thenCompose(
-            done ->
+            isInOrder ->
                 Source.from(entries)
-                    .mapAsync(PARALLELISM, this::add)
+                    .mapAsync(isInOrder ? 1 : PARALLELISM, this::add)
                     .runWith(Sink.seq(), materializer))
         .thenApply(AccountImporter::result);
+  }
+
+  /** If so, a domain's last places must go to the first lines, as they do in the preview. */
+  private CompletionStage<Boolean> mayReachLimit(List<Entry> entries) {
+    Map<String, Long> lines =
+        entries.stream()
+            .flatMap(
+                entry ->
+                    entry instanceof Entry.Account line
+                        ? Stream.of(line.account().domain())
+                        : Stream.empty())
+            .collect(Collectors.groupingBy(domain -> domain, Collectors.counting()));
+    return Stages.map(
+            Maps.filterValues(lines, count -> count > 1).keySet(),
+            domain ->
+                placesLeft(domain)
+                    .thenApply(places -> places > 0 && places < lines.get(domain))
+                    // Each of the domain's lines will report the cause.
+                    .exceptionally(failure -> false))
+        .thenApply(all -> all.contains(true));
+  }
+
+  private CompletionStage<Integer> placesLeft(String domain) {
+    return Stages.done()
+        .thenCompose(start -> settings.get().cached(domain))
+        .thenCompose(
+            found ->
+                found
+                    .get(DomainSettings.MAX_ACCOUNTS)
+                    .map(limit -> directory.accounts(domain).thenApply(all -> limit - all.size()))
+                    .orElseGet(() -> CompletableFuture.completedStage(Integer.MAX_VALUE)));
   }
 
   private Optional<Entry> entry(long line, AccountCsvParser.Row row) {
@@ -148,6 +189,9 @@ public final class AccountImporter {
     try {
       ImportedAccount fields = ImportedAccount.of(options.withDefaultScheme(account), options);
       request.requireDomain(fields.id().domain());
+      if (createsDomains) {
+        AddressValidator.requireQualified(fields.id().domain());
+      }
       return Optional.of(
           new Entry.Account(
               line,

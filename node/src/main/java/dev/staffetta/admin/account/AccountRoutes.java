@@ -70,7 +70,8 @@ public final class AccountRoutes implements Routes {
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
               AccountCsvOptions.INVITE,
-              AccountCsvOptions.DEFAULT_SCHEME)
+              AccountCsvOptions.DEFAULT_SCHEME,
+              AccountCsvUpload.DOMAIN)
           .bytesBody(
               "text/csv",
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
@@ -91,7 +92,8 @@ public final class AccountRoutes implements Routes {
               AccountCsvOptions.MIN_PASSWORD_LENGTH,
               NewPasswordCheck.REFUSE_COMMON,
               AccountCsvOptions.INVITE,
-              AccountCsvOptions.DEFAULT_SCHEME)
+              AccountCsvOptions.DEFAULT_SCHEME,
+              AccountCsvUpload.DOMAIN)
           .bytesBody(
               "text/csv",
               AccountCsvUpload.MAX_SIZE_IN_BYTES,
@@ -349,7 +351,11 @@ public final class AccountRoutes implements Routes {
 
   private CompletionStage<AccountImporter.Result> importAccounts(AdminRequest request) {
     return new AccountImporter(
-            directory, this::names, AccountCsvOptions.makesDomains(request), request)
+            directory,
+            this::names,
+            services.supplier(DomainSettingsStore.class),
+            AccountCsvOptions.makesDomains(request),
+            request)
         .run(request.text(), request.number("first-line").orElse(1L), request.materializer());
   }
 

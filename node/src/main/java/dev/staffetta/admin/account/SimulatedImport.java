@@ -1,5 +1,6 @@
 package dev.staffetta.admin.account;
 
+import dev.staffetta.admin.endpoint.AddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.domain.entity.AccountAdmission;
 import dev.staffetta.model.AccountId;
@@ -35,6 +36,9 @@ final class SimulatedImport {
   /** Throws the {@link Refusal} that the import would get. */
   void add(AccountId account) {
     request.requireDomain(account.domain());
+    if (makesDomains) {
+      AddressValidator.requireQualified(account.domain());
+    }
     Domain domain = domains.computeIfAbsent(account.domain(), this::read);
     if (!domain.exists() && !makesDomains) {
       throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + account.domain());

@@ -48,6 +48,7 @@ class AccountCsvParserTest {
       strings = {
         "address,name,quota,Phone 1¶a@example.com,Ada Rossi,500 MiB,",
         "Cognome;Nome;E-mail;Quota (MiB);Phone 1¶Rossi;Ada;a@example.com;500,0;",
+        "Nome,Sobrenome,E-mail,Quota,Phone 1¶Ada,Rossi,a@example.com,500 MiB,",
         "Vorname\tName\tPhone 1\tE-Mail\tquota_bytes¶Ada\tRossi\t\ta@example.com\t524288000",
         "First Name [Required],Last Name [Required],Email Address [Required],Password,Mailbox quota,Phone 1¶Ada,Rossi,a@example.com,,500M",
         "Display name,Username,Quota,Phone 1¶\"Ada¶ Rossi\",a@example.com,500MiB"
@@ -107,6 +108,16 @@ class AccountCsvParserTest {
             error -> assertThat(error).contains("not closed"),
             error -> assertThat(error).isEqualTo("read"),
             error -> assertThat(error).isEqualTo("duplicate of line 6"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Ada Rossi-Neri", "Ludwig van Beethoven", "Иван Петров", "דנה כהן לוי"})
+  void aNameIsNotTakenForAPasswordWithoutAHeader(String name) {
+    assertThat(preview("a@example.com," + name).failures())
+        .singleElement()
+        .asString()
+        .contains("looks like a name");
+    assertThat(preview("address,password¶a@example.com," + name).valid()).isOne();
   }
 
   @Test

@@ -104,6 +104,28 @@ class AccountProfileTest {
   }
 
   @Test
+  void theLastPlacesOfADomainGoToTheLinesThatThePreviewAccepts() {
+    ApiClient admin = NODE.tenant("tight.example", "old");
+    run("domain", "set", "tight.example", "max-accounts=5");
+    // A hash is stored at once, and so would overtake the passwords before it.
+    String csv =
+        String.join(
+            "\n",
+            IntStream.range(0, 9)
+                .mapToObj(
+                    i ->
+                        "u%d@tight.example,%s"
+                            .formatted(i, i < 4 ? "a password" : "{CRYPT}abJnggxhB/yWI"))
+                .toList());
+
+    JsonNode preview = admin.ok("POST /v1/accounts/preview-csv", csv);
+
+    assertThat(preview.get("valid").asInt()).isEqualTo(4);
+    assertThat(admin.ok("POST /v1/accounts/import", csv).get("failures"))
+        .isEqualTo(preview.get("failures"));
+  }
+
+  @Test
   void aBareDesHashNeedsItsScheme() throws Exception {
     NODE.tenant("des.example");
     String hash = "abJnggxhB/yWI";
@@ -133,7 +155,7 @@ class AccountProfileTest {
     NODE.tenant("stored.example", "big");
     deliverTo("big@stored.example");
     run("account", "remove", "big@stored.example");
-    run("domain", "set", "stored.example", "max-storage=10");
+    run("domain", "set", "stored.example", "max-storage=10B");
 
     assertThat(CommandRun.of(NODE.node(), "account", "undelete", "big@stored.example").err())
         .contains("max-storage");
