@@ -134,6 +134,9 @@ public enum Feature {
   /** An older node knows neither the quarantine's due notices nor the mark of received mail. */
   INBOUND_OUTCOMES(7, "Quarantine reminders, and shared spam training from received mail only"),
 
+  /** An older node would leave a purged account's address in the list. */
+  REMOVED_ACCOUNT_LIST(7, "The console lists a domain's removed accounts"),
+
   /** An older node would send a queued local copy to another server, and not know the SRS key. */
   OUTBOUND_OUTCOMES(7, "Archive and Sent copies wait in the queue, and forwarded mail passes SPF"),
 

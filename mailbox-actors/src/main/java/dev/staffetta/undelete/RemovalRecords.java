@@ -2,6 +2,7 @@ package dev.staffetta.undelete;
 
 import static dev.staffetta.undelete.UndeleteTables.REMOVALS;
 import static dev.staffetta.undelete.UndeleteTables.REMOVALS_BY_ADDRESS;
+import static dev.staffetta.undelete.UndeleteTables.REMOVALS_BY_DOMAIN;
 
 import dev.staffetta.async.Stages;
 import dev.staffetta.model.AccountId;
@@ -11,6 +12,7 @@ import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import dev.staffetta.store.table.DomainGeneration;
+import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
 import java.time.Duration;
@@ -21,13 +23,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
- * The records of removed accounts, and their index by address. Both are written before the removal,
- * the index first, so a reader checks that an entry has a record and that its account is not
- * active.
+ * The records of removed accounts, and their indexes by address and by domain. All are written
+ * before the removal, the indexes first, so a reader checks that an entry has a record and that its
+ * account is not active.
  */
-record RemovalRecords(Tables tables, Folders folders) {
+record RemovalRecords(Tables tables, Folders folders, BooleanSupplier indexesByDomain) {
 
   /** After this time the background job completes a removal that its command has not. */
   private static final Duration TAKEOVER_DELAY = Duration.ofMinutes(1);
@@ -55,6 +58,18 @@ record RemovalRecords(Tables tables, Folders folders) {
   CompletionStage<Boolean> add(AccountId account, RemovedAccount record) {
     Transaction change = UndeleteTables.schedule(tables.transaction(), takeover(account, record));
     return UndeleteTables.indexRemoval(tables, account)
+        .thenCompose(
+            indexed ->
+                indexesByDomain.getAsBoolean()
+                    ? tables
+                        .transaction()
+                        .put(
+                            REMOVALS_BY_DOMAIN,
+                            domainKey(new Stored(account, record)),
+                            account.address())
+                        .allowOnFullDisk()
+                        .commit()
+                    : Stages.done())
         .thenCompose(indexed -> put(change, account, record));
   }
 
@@ -75,13 +90,26 @@ record RemovalRecords(Tables tables, Folders folders) {
         .thenCompose(
             isDeleted ->
                 isDeleted
-                    ? unindex(account).thenApply(done -> true)
+                    ? unindex(removal).thenApply(done -> true)
                     : CompletableFuture.completedStage(false));
   }
 
-  /** Deletes the index entry, after which only the account's key leads to the record. */
-  CompletionStage<Void> unindex(AccountId account) {
-    return tables.transaction().delete(REMOVALS_BY_ADDRESS, account).commit();
+  /** Deletes the index entries, after which only the account's key leads to the record. */
+  CompletionStage<Void> unindex(Stored removal) {
+    return tables
+        .transaction()
+        .delete(REMOVALS_BY_ADDRESS, removal.account())
+        .commit()
+        .thenCompose(
+            done ->
+                indexesByDomain.getAsBoolean()
+                    ? tables.transaction().delete(REMOVALS_BY_DOMAIN, domainKey(removal)).commit()
+                    : Stages.done());
+  }
+
+  /** The first addresses of a domain that may have a removed account, in alphabetical order. */
+  CompletionStage<List<String>> addressesIn(DomainGeneration domain, int limit) {
+    return tables.values(REMOVALS_BY_DOMAIN.startingWith(domain.key("")), limit);
   }
 
   /** Finds the record under an account's key, with the address that the account had. */
@@ -128,6 +156,12 @@ record RemovalRecords(Tables tables, Folders folders) {
         .put(REMOVALS, account, record)
         .allowOnFullDisk()
         .tryCommit();
+  }
+
+  private static DomainKey domainKey(Stored removal) {
+    AccountId account = removal.account();
+    return new DomainGeneration(account.domain(), removal.record().getDomainGeneration())
+        .key(account.address() + " " + account.key());
   }
 
   private static DueTask takeover(AccountId account, RemovedAccount record) {

@@ -14,6 +14,7 @@ import dev.staffetta.store.deleted.DueTask;
 import dev.staffetta.store.deleted.Retention;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import dev.staffetta.store.erasure.Erasures;
+import dev.staffetta.store.table.DomainGeneration;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.undelete.RemovalRecords.Stored;
 import java.time.Duration;
@@ -37,6 +38,8 @@ public final class RemovedAccounts {
    */
   private static final Duration MAX_REMOVAL_TIME = Duration.ofMinutes(10);
 
+  private static final int MAX_LISTED = 200;
+
   private final Tables tables;
   private final RemovalRecords removals;
   private final RetentionPolicy retentionPolicy;
@@ -56,6 +59,12 @@ public final class RemovedAccounts {
    */
   public record Removal(
       String id, String removedAt, String expiresAt, long size, boolean fromEarlierDomain) {}
+
+  /** An address, and when its last account was removed. The components are JSON fields. */
+  public record Listed(String address, String removedAt) {}
+
+  /** A domain's removed accounts. The components are JSON fields. */
+  public record Listing(List<Listed> accounts, boolean hasMore) {}
 
   /**
    * A request to restore an account.
@@ -144,6 +153,33 @@ public final class RemovedAccounts {
         .thenApply(done -> described);
   }
 
+  /** The addresses that have an account to restore, among the first removals of a domain. */
+  public CompletionStage<Listing> listIn(DomainGeneration domain) {
+    return removals
+        .addressesIn(domain, MAX_LISTED + 1)
+        .thenCompose(
+            first ->
+                Stages.mapInBatches(
+                        first.stream().limit(MAX_LISTED).distinct().toList(),
+                        address ->
+                            restorable(new AccountId(address).mailAddress(), domain.number(), false)
+                                .thenApply(
+                                    all ->
+                                        all.stream()
+                                            .limit(1)
+                                            .map(
+                                                last ->
+                                                    new Listed(
+                                                        address,
+                                                        last.retention().deletedAt().toString()))
+                                            .toList()))
+                    .thenApply(
+                        found ->
+                            new Listing(
+                                found.stream().flatMap(List::stream).toList(),
+                                first.size() > MAX_LISTED)));
+  }
+
   /** Restores a removed account with its mail, UIDs, credentials and settings. */
   public CompletionStage<Restored> restore(Restore request) {
     return restore(request, false);
@@ -157,6 +193,8 @@ public final class RemovedAccounts {
             generation ->
                 restorable(request.address(), generation, request.isOperator())
                     .thenApply(all -> choose(request, all, generation))
+                    .thenCompose(
+                        removal -> requireNoAlias(request.target()).thenApply(free -> removal))
                     .thenCompose(
                         removal ->
                             (ignoresStorageLimit
@@ -341,6 +379,23 @@ public final class RemovedAccounts {
     return removal;
   }
 
+  /** A leaver's address becomes an alias when the account is removed. */
+  private CompletionStage<Void> requireNoAlias(MailAddress target) {
+    return domainListings
+        .routing()
+        .aliases()
+        .find(target)
+        .thenAccept(
+            alias -> {
+              if (alias.isPresent()) {
+                throw new Refusal(
+                    Refusal.Code.ALREADYEXISTS,
+                    target
+                        + " is an alias now; remove that alias first, or restore the account under another address");
+              }
+            });
+  }
+
   /** An account that an interrupted restore has listed is already part of the domain's usage. */
   private CompletionStage<Void> requireRoom(AccountId account, MailAddress target) {
     return quotas
@@ -417,12 +472,11 @@ public final class RemovedAccounts {
   private static Stream<String> neverRestored() {
     return Stream.concat(
         Stream.of(
-            "any place in other domains' aliases and lists, or in other accounts' forwarding",
-            "any browser sessions"),
+            "its place in the aliases, lists and forwards of other domains", "browser sessions"),
         AccountDataTypes.all().stream()
             .filter(
                 type -> type.undelete() == AccountDataType.Undelete.DISCARD && !type.isInternal())
-            .map(type -> "any " + type.description()));
+            .map(AccountDataType::description));
   }
 
   /**
@@ -465,7 +519,7 @@ public final class RemovedAccounts {
   private CompletionStage<Void> erase(Stored removal) {
     AccountId account = removal.account();
     return removals
-        .unindex(account)
+        .unindex(removal)
         .thenCompose(unindexed -> accountRetention.erase(account))
         .thenCompose(erased -> removals.delete(removal))
         .thenCompose(deleted -> erasures.tryFinish(account.key()));

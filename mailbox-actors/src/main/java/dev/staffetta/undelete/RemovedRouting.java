@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Saves and restores a removed account's forwarding, and its membership in the aliases and lists of
- * its own domain. Those of other domains are left to their administrators. Thread-safe.
+ * Saves and restores a removed account's forwarding, and its place in the aliases, lists and
+ * forwards of its own domain. Those of other domains are left to their administrators. Thread-safe.
  */
-record RemovedRouting(Directory directory, AliasRestorer aliases) {
+record RemovedRouting(Directory directory, AliasRestorer aliases, RemovedForwarders forwarders) {
   /** This limit and the next keep the record of a removal small. */
   private static final int MAX_ALIASES = 1000;
 
@@ -56,6 +56,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
                       isAddressOf(account, target)
                           && !others.contains(AccountId.fold(target.localPart()));
               return saveAliases(isOwn, query, record)
+                  .thenCompose(done -> forwarders.save(account, isOwn, record))
                   .thenCompose(done -> saveHolders(account, isOwn, record));
             });
   }
@@ -64,7 +65,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
   CompletionStage<List<String>> restore(AccountId account, RemovedAccount record) {
     List<String> omissions = new ArrayList<>();
     if (record.getHasMoreAliases()) {
-      omissions.add("further aliases, which were too many to be kept");
+      omissions.add("further aliases or forwards, which were too many to be kept");
     }
     return restoreForward(account, record, omissions)
         .thenCompose(
@@ -83,6 +84,15 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
                 Stages.each(
                     record.getSenderOfList(),
                     name -> restoreSender(name, account, record, omissions)))
+        .thenCompose(
+            done ->
+                Stages.each(
+                    record.getForwardersList(),
+                    saved ->
+                        omitIfRefused(
+                            RemovedForwarders.describe(saved),
+                            forwarders.restore(saved, account),
+                            omissions)))
         .thenApply(done -> omissions);
   }
 
@@ -94,6 +104,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     String domain = new AccountId(record.getAddress()).domain();
     return Streams.concat(
             record.getForwardTargetsList().stream().map(to -> "the forwarding to " + to),
+            record.getForwardersList().stream().map(RemovedForwarders::describe),
             record.getAliasesList().stream().map(name -> "the alias " + name + "@" + domain),
             record.getSenderOfList().stream()
                 .map(name -> "the right to post to " + name + "@" + domain))
@@ -141,9 +152,7 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     if (ownTargets.isEmpty() && !isSender) {
       return;
     }
-    if (record.getMembershipsCount() == MAX_ALIASES
-        || record.build().getSerializedSize() > MAX_RECORD_BYTES) {
-      record.setHasMoreAliases(true);
+    if (!admitsMore(record)) {
       return;
     }
     Membership.Builder membership =
@@ -169,6 +178,15 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
     if (isSender) {
       record.addSenderOf(name);
     }
+  }
+
+  /** Whether the record can take one more alias or forward. If not, notes that some are missing. */
+  static boolean admitsMore(RemovedAccount.Builder record) {
+    boolean isFull =
+        record.getMembershipsCount() + record.getForwardersCount() >= MAX_ALIASES
+            || record.build().getSerializedSize() > MAX_RECORD_BYTES;
+    record.setHasMoreAliases(record.getHasMoreAliases() || isFull);
+    return !isFull;
   }
 
   private static boolean isAddressOf(AccountId account, MailAddress target) {
@@ -360,11 +378,11 @@ record RemovedRouting(Directory directory, AliasRestorer aliases) {
         });
   }
 
-  private static String text(MailAddress address) {
+  static String text(MailAddress address) {
     return address.localPart() + "@" + address.domain();
   }
 
-  private static MailAddress address(String text) {
+  static MailAddress address(String text) {
     int at = text.lastIndexOf('@');
     return new MailAddress(text.substring(0, at), text.substring(at + 1));
   }

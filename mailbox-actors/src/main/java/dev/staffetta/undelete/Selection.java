@@ -2,6 +2,7 @@ package dev.staffetta.undelete;
 
 import dev.staffetta.model.FolderTree;
 import dev.staffetta.model.Refusal;
+import dev.staffetta.vcard.SearchText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,12 +15,14 @@ import java.util.regex.Pattern;
  * @param since deleted at that time or later
  * @param ids message ids; if empty, any message, and folders too
  * @param includesReplacedDrafts whether to include drafts that a newer version has replaced
+ * @param folderName as {@code folder}, but at any level, and whatever its case and accents
  */
 public record Selection(
     Optional<String> folder,
     Optional<Instant> since,
     List<String> ids,
-    boolean includesReplacedDrafts) {
+    boolean includesReplacedDrafts,
+    Optional<String> folderName) {
   private static final Pattern ID_PATTERN = Pattern.compile("[0-9a-f]{40}");
 
   public static final Selection ALL =
@@ -39,9 +42,22 @@ public record Selection(
     }
   }
 
+  public Selection(
+      Optional<String> folder,
+      Optional<Instant> since,
+      List<String> ids,
+      boolean includesReplacedDrafts) {
+    this(folder, since, ids, includesReplacedDrafts, Optional.empty());
+  }
+
   boolean includes(String name, Instant deletedAt) {
     String path = FolderTree.toNfc(name) + FolderTree.DELIMITER;
     return folder.map(wanted -> path.startsWith(wanted + FolderTree.DELIMITER)).orElse(true)
+        && folderName.map(wanted -> levels(name).contains(levels(wanted.strip()))).orElse(true)
         && since.filter(deletedAt::isBefore).isEmpty();
+  }
+
+  private static String levels(String path) {
+    return FolderTree.DELIMITER + SearchText.fold(path) + FolderTree.DELIMITER;
   }
 }

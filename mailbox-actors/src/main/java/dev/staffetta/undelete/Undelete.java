@@ -16,6 +16,7 @@ import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.records.DeletedObjects;
+import dev.staffetta.sharding.Feature;
 import dev.staffetta.sievefilter.FilterSettingsStore;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.clock.ClockGuard;
@@ -114,10 +115,16 @@ public final class Undelete {
     this.aliasRestorer = new AliasRestorer(tables, directory);
     this.removedAccounts =
         new RemovedAccounts(
-            new RemovalRecords(tables, dependencies.folders()),
+            new RemovalRecords(
+                tables,
+                dependencies.folders(),
+                () ->
+                    dependencies.store().finalizedLevel() >= Feature.REMOVED_ACCOUNT_LIST.level()),
             retentionPolicy,
             new DomainListings(
-                directory, dependencies.filters(), new RemovedRouting(directory, aliasRestorer)),
+                directory,
+                dependencies.filters(),
+                new RemovedRouting(directory, aliasRestorer, new RemovedForwarders(directory))),
             dependencies.entities(),
             deletedMail,
             folderExpiry,

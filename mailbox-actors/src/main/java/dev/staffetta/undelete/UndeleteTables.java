@@ -13,6 +13,7 @@ import dev.staffetta.store.deleted.proto.UndeleteProto.DeletedFolder;
 import dev.staffetta.store.deleted.proto.UndeleteProto.PendingRestore;
 import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount;
 import dev.staffetta.store.keys.KeyFamily;
+import dev.staffetta.store.table.DomainKey;
 import dev.staffetta.store.table.KeyCodec;
 import dev.staffetta.store.table.KeyReader;
 import dev.staffetta.store.table.Row;
@@ -75,6 +76,10 @@ public final class UndeleteTables {
               in -> new AccountId(in.text(), in.text())),
           ValueCodec.TEXT);
 
+  /** The same by domain: the name is the address and the key, and the value is the address. */
+  static final Table<DomainKey, String> REMOVALS_BY_DOMAIN =
+      Table.ofDomain("removed-accounts", ValueCodec.TEXT);
+
   /** The fingerprints of the old members of an alias that a restore or an undelete has created. */
   static final Table<MailAddress, Set<Long>> RESTORED_ALIASES =
       Table.of(
@@ -103,6 +108,7 @@ public final class UndeleteTables {
           FOLDERS,
           MESSAGES,
           REMOVALS_BY_ADDRESS,
+          REMOVALS_BY_DOMAIN,
           RESTORED_ALIASES,
           REFERRERS,
           DueTask.TABLE);

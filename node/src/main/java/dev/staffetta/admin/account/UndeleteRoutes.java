@@ -42,11 +42,20 @@ public final class UndeleteRoutes implements Routes {
           .query(
               Parameter.text("type", "mail (the default), contacts or calendars"),
               Parameter.text("folder", "Only this folder and those below it"),
+              Parameter.text("folder-name", "Likewise, but at any level and in any case"),
               Parameter.text("since", "Only what was deleted since then: 2h, a date, or RFC 3339"),
               Parameter.flag("replaced-drafts", "Include drafts that a newer version replaced"),
               Parameter.text("after", "The field 'next' of the page before"),
               Parameter.number("limit", "The maximum number of items; default 250"))
           .returns(ListResponse.class);
+
+  public static final Operation<Void, RemovedAccounts.Listing> LIST_REMOVED_ACCOUNTS =
+      Operation.get(
+              "/v1/domains/{domain}/removed-accounts",
+              "listRemovedAccounts",
+              "List up to 200 addresses whose removed accounts can be restored")
+          .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
+          .returns(RemovedAccounts.Listing.class);
 
   public static final Operation<UndeleteBody, UndeleteResponse> UNDELETE =
       Operation.post(
@@ -54,7 +63,15 @@ public final class UndeleteRoutes implements Routes {
               "undelete",
               "Restore deleted mail or a removed account; repeat with 'after' while 'next' is set")
           .allow(Role.DOMAIN_ADMIN, DomainSource.PATH)
-          .body(UndeleteBody.class, "folder", "since", "ignoreQuota", "removal", "as", "type")
+          .body(
+              UndeleteBody.class,
+              "folder",
+              "folderName",
+              "since",
+              "ignoreQuota",
+              "removal",
+              "as",
+              "type")
           .returns(UndeleteResponse.class);
 
   public static final Operation<Void, PurgeResponse> PURGE =
@@ -64,6 +81,7 @@ public final class UndeleteRoutes implements Routes {
               "Erase the deleted mail and removed accounts of an address; repeat while 'hasMore'")
           .returns(PurgeResponse.class);
 
+  private final AdminServices services;
   private final Supplier<Undelete> undelete;
   private final OperatorRestrictions restrictions;
 
@@ -88,6 +106,7 @@ public final class UndeleteRoutes implements Routes {
    * @param removal the id of a removed account
    * @param as another address for a removed account
    * @param type mail (the default), contacts or calendars
+   * @param folderName as folder, but at any level and in any case
    */
   public record UndeleteBody(
       Optional<String> folder,
@@ -98,11 +117,12 @@ public final class UndeleteRoutes implements Routes {
       Optional<String> removal,
       Optional<String> as,
       Optional<String> after,
-      Optional<String> type) {
+      Optional<String> type,
+      Optional<String> folderName) {
     /** The request for the next page. */
     public UndeleteBody withAfter(Optional<String> cursor) {
       return new UndeleteBody(
-          folder, since, ids, replacedDrafts, ignoreQuota, removal, as, cursor, type);
+          folder, since, ids, replacedDrafts, ignoreQuota, removal, as, cursor, type, folderName);
     }
   }
 
@@ -140,6 +160,7 @@ public final class UndeleteRoutes implements Routes {
   public record PurgeResponse(long accounts, long messages, boolean hasMore) {}
 
   public UndeleteRoutes(AdminServices services) {
+    this.services = services;
     this.restrictions = new OperatorRestrictions(services);
     this.undelete = services.supplier(Undelete.class);
   }
@@ -148,6 +169,12 @@ public final class UndeleteRoutes implements Routes {
   public List<Endpoint> endpoints() {
     return List.of(
         Endpoint.of(LIST_DELETED, this::list),
+        Endpoint.of(
+            LIST_REMOVED_ACCOUNTS,
+            request ->
+                services
+                    .generationOf(request.domain())
+                    .thenCompose(undelete.get().accounts()::listIn)),
         Endpoint.of(UNDELETE, this::undelete),
         Endpoint.of(PURGE, this::purge));
   }
@@ -158,7 +185,8 @@ public final class UndeleteRoutes implements Routes {
             request.query("folder"),
             request.query("since").map(UndeleteRoutes::time),
             List.of(),
-            request.flag("replaced-drafts"));
+            request.flag("replaced-drafts"),
+            request.query("folder-name"));
     Optional<String> after = request.query("after");
     int limit = request.integer("limit").orElse(DEFAULT_LIMIT);
     RemovedAccounts accounts = undelete.get().accounts();
@@ -195,7 +223,8 @@ public final class UndeleteRoutes implements Routes {
             body.folder(),
             body.since().map(UndeleteRoutes::time),
             body.ids().orElse(List.of()),
-            body.replacedDrafts().orElse(false));
+            body.replacedDrafts().orElse(false),
+            body.folderName());
     boolean ignoresQuota = body.ignoreQuota().orElse(false);
     if (ignoresQuota) {
       request.requireOperator("ignore the quota");

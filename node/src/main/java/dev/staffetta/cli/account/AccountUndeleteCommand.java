@@ -157,7 +157,8 @@ final class AccountUndeleteCommand implements Callable<Integer> {
             removal,
             newAddress,
             type.filter(name -> !name.equals("mail")).map(other -> DeletedGroupware.START),
-            type);
+            type,
+            Optional.empty());
     AdminClient client = api.client();
     if (isListing) {
       new DeletedListPrinter(spec.commandLine().getOut(), isJson).print(client, address, request);
