@@ -43,6 +43,7 @@ public record HandoverItem(
     FORWARD_WITH_COPY("Keep new mail, and forward it to"),
     REPLY("Send an auto-reply"),
     SHARE("Share mail, calendars and contacts with"),
+    SHARE_PASSED_ON("Give the successor the access to the earlier leaver"),
     ALIAS("Give the successor the place in the alias or list"),
     FORWARDER("Point to the successor the forward of"),
     MEETING_HANDED_OVER("Hand over the meeting"),
@@ -108,6 +109,7 @@ public record HandoverItem(
         Kind.GRANT,
         Kind.ADMINISTRATOR,
         Kind.SHARE_ENDED,
+        Kind.SHARE_PASSED_ON,
         Kind.SHARE_KEPT)) {
       return caller.administers(subject.substring(subject.lastIndexOf('@') + 1).split(" ", 2)[0]);
     }
@@ -127,7 +129,7 @@ public record HandoverItem(
             Kind.ALIAS_KEPT);
   }
 
-  private boolean isAnyOf(Kind... kinds) {
+  boolean isAnyOf(Kind... kinds) {
     return Stream.of(kinds).anyMatch(each -> each.word().equals(kind));
   }
 

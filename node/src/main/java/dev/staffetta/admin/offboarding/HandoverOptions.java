@@ -47,6 +47,11 @@ public record HandoverOptions(
         Optional.empty());
   }
 
+  HandoverOptions withSuccessor(String address) {
+    return new HandoverOptions(
+        Optional.of(address), forward, keepCopy, share, aliases, meetings, replySubject, replyText);
+  }
+
   boolean forwards() {
     return forward.orElse(successor.isPresent());
   }

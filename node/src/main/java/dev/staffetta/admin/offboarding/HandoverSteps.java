@@ -7,6 +7,7 @@ import dev.staffetta.admin.offboarding.Step.Action;
 import dev.staffetta.async.Stages;
 import dev.staffetta.groupware.scheduling.LeaverCalendars;
 import dev.staffetta.groupware.scheduling.LeaverMeetings;
+import dev.staffetta.model.Access;
 import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Authority;
 import dev.staffetta.model.MailAddress;
@@ -15,11 +16,13 @@ import dev.staffetta.model.Suspension;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Aliases;
 import dev.staffetta.ports.Suspensions;
+import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.system.MailSystem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -73,6 +76,71 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
                             .mail()
                             .sharing()
                             .share(leaver, successor, new TeamGrant(false, false)))));
+  }
+
+  /**
+   * Passes on the accounts that the leaver took over as a successor. They are found by the leaver's
+   * grants, so the keys sort before those of the actions that end the grants.
+   */
+  CompletionStage<List<Action>> earlierLeavers() {
+    MailSystem mail = services.mail();
+    if (!options().shares()) {
+      return completedStage(List.of());
+    }
+    return mail.sharing()
+        .grantsTo(leaver)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(
+                        grant ->
+                            grant.team().isPresent()
+                                && grant.owner().domain().equals(leaver.domain()))
+                    .toList())
+        .thenCompose(
+            all ->
+                Stages.filter(
+                    all,
+                    grant ->
+                        Refusal.unless(Refusal.Code.NONEXISTENT, isTakenOver(grant.owner()))
+                            .thenApply(found -> found.orElse(false))))
+        .thenApply(all -> all.stream().map(this::passOn).toList());
+  }
+
+  private CompletionStage<Boolean> isTakenOver(AccountId owner) {
+    MailSystem mail = services.mail();
+    return mail.accountData()
+        .read(owner, Offboarding.CODEC)
+        .thenCombine(
+            mail.identities().suspensions().of(owner),
+            (last, suspension) ->
+                suspension.isPresent()
+                    && last.filter(it -> it.sharedWith().contains(leaver.key())).isPresent());
+  }
+
+  private Action passOn(Access grant) {
+    MailSystem mail = services.mail();
+    AccountId owner = grant.owner();
+    TeamGrant rights = grant.team().orElseThrow();
+    Action action =
+        forSuccessor(
+            Kind.SHARE_PASSED_ON.of(owner.address()),
+            successor ->
+                requireMayChange(owner.mailAddress())
+                    .thenCompose(
+                        allowed ->
+                            mail.sharing()
+                                .share(owner, successor, new TeamGrant(rights.isReadOnly(), false)))
+                    .thenCompose(
+                        shared ->
+                            mail.accountData()
+                                .<Optional<Offboarding>, Boolean>change(
+                                    owner,
+                                    Offboarding.CODEC,
+                                    last ->
+                                        AccountDataStore.Change.to(
+                                            last.map(it -> it.withSuccessor(successor)), true))));
+    return new Action("earlier " + owner.address(), action.item(), action.run());
   }
 
   /** The keys are the meetings' ids. */

@@ -1,6 +1,7 @@
 package dev.staffetta.admin.offboarding;
 
 import dev.staffetta.admin.endpoint.AdminJson;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.ports.accountdata.AccountDataCodec;
@@ -121,6 +122,20 @@ record Offboarding(String id, Order order, String cutoff, Progress progress) {
 
   Offboarding with(Progress changed) {
     return new Offboarding(id, order, cutoff, changed);
+  }
+
+  /** After its successor has left too. */
+  Offboarding withSuccessor(AccountId successor) {
+    Order next =
+        new Order(
+            order.options().withSuccessor(successor.address()),
+            Optional.of(successor.key()),
+            order.formerSuccessorKeys(),
+            order.authority(),
+            order.isOperator(),
+            order.domains(),
+            order.startedAt());
+    return new Offboarding(id, next, cutoff, progress);
   }
 
   /**

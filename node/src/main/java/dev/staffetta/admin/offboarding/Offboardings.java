@@ -208,7 +208,9 @@ public final class Offboardings {
   /** Fails only during an outage. Any other failure is reported, and the next action runs. */
   private CompletionStage<HandoverItem> attempt(
       AccountId leaver, Offboarding current, Action action) {
-    boolean handsOver = current.progress().step().orElseThrow().handsOver();
+    boolean handsOver =
+        current.progress().step().orElseThrow().handsOver()
+            || action.item().isAnyOf(HandoverItem.Kind.SHARE_PASSED_ON);
     return (handsOver ? requireAuthority(leaver, current) : Stages.done())
         .thenCompose(allowed -> action.run().get())
         .thenApply(done -> action.item())
@@ -264,7 +266,11 @@ public final class Offboardings {
       case ACCESS -> Step.of(access::access);
       case ROLES -> Step.of(access::roles);
       case FILTERS -> Step.of(access::filters);
-      case GRANTS -> Step.of(access::grants);
+      case GRANTS ->
+          Step.of(
+              () ->
+                  Stages.flatMap(
+                      List.of(handover.earlierLeavers(), access.grants()), actions -> actions));
       case OLD_SHARES -> Step.of(access::oldShares);
       case NEW_MAIL -> Step.of(handover::newMail);
       case SHARE -> Step.of(handover::share);

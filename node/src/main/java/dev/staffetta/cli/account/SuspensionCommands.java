@@ -6,6 +6,8 @@ import dev.staffetta.admin.account.IdentityRoutes.PartySuspension;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionBody;
 import dev.staffetta.admin.account.IdentityRoutes.SuspensionResponse;
 import dev.staffetta.admin.endpoint.Operation;
+import dev.staffetta.admin.offboarding.HandoverOptions;
+import dev.staffetta.admin.offboarding.OffboardingRoutes;
 import dev.staffetta.cli.client.AdminApiOptions;
 import dev.staffetta.cli.client.AdminCall;
 import dev.staffetta.cli.client.AdminClient;
@@ -76,7 +78,9 @@ public final class SuspensionCommands {
 
     @Override
     public Integer call() throws CommandFailedException {
-      return run(Subject.ACCOUNT, name, by);
+      int exitCode = run(Subject.ACCOUNT, name, by);
+      warnOfHandover(name);
+      return exitCode;
     }
   }
 
@@ -174,6 +178,23 @@ public final class SuspensionCommands {
       }
       spec.commandLine().getOut().println(describe(name, client.call(subject.show(), name)));
       return ExitCodes.SUCCESS;
+    }
+
+    /** A leaver who returns would otherwise wonder why no mail arrives. */
+    final void warnOfHandover(String address) throws CommandFailedException {
+      AdminClient client = api.client();
+      Optional<String> successor =
+          client
+              .call(OffboardingRoutes.GET_OFFBOARDING, address)
+              .options()
+              .flatMap(HandoverOptions::successor);
+      if (successor.isPresent()) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "%s was offboarded to %s, and resuming ends no forward, auto-reply or share; see 'staffetta account forward --end', 'vacation --off' and 'unshare'"
+                    .formatted(address, successor.get()));
+      }
     }
   }
 

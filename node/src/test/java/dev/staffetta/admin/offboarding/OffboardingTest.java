@@ -96,6 +96,41 @@ class OffboardingTest {
   }
 
   @Test
+  void aLeaversMailFollowsTheNextSuccessorAlsoThroughARemovalAndRestore() throws Exception {
+    createTeam("chain.example");
+    offboard("{'successor':'" + at("sara") + "'}");
+    String second = "/v1/accounts/" + at("sara") + "/offboarding";
+    String toGus = "{'successor':'" + at("gus") + "'}";
+    JsonNode preview = admin.ok("POST " + second + "/preview", toGus).get("items");
+    admin.ok("PUT " + second, toGus);
+    JsonNode report =
+        Awaitility.await()
+            .atMost(TIMEOUT)
+            .until(() -> admin.ok("GET " + second), it -> it.get("state").asText().equals("done"));
+
+    assertThat(report.get("items")).isEqualTo(preview);
+    assertThat(await(mail().sharing().grantsBy(id("ben"))))
+        .extracting(grant -> grant.user())
+        .containsExactly(id("gus"));
+    assertThat(admin.ok("GET " + path()).at("/options/successor").asText()).isEqualTo(at("gus"));
+
+    admin.ok("DELETE /v1/accounts/" + at("gus"));
+    String removed = "GET /v1/domains/" + domain + "/removed-accounts";
+    assertThat(admin.ok(removed).findValuesAsText("address")).containsExactly(at("gus"));
+    assertThat(run("account", "resume", at("sara"), "--by", "domain-admin").succeeded().err())
+        .contains("ends no forward");
+    JsonNode restored = admin.ok("POST /v1/accounts/" + at("gus") + "/undelete", "{}");
+
+    assertThat(restored.get("notRestored").toString())
+        .contains("the forward from " + at("sara") + ": that account has been resumed since");
+    assertThat(admin.ok("GET /v1/forwards").findValuesAsText("address")).containsExactly(at("ben"));
+    assertThat(await(mail().sharing().access(id("gus"), id("ben"))).team()).isPresent();
+    assertThat(admin.ok(removed).get("accounts")).isEmpty();
+    receive("client@remote.example", at("ben"), "chain");
+    awaitMail("gus", "chain");
+  }
+
+  @Test
   void offboardingsOfOneAccountMayOverlap() throws Exception {
     createTeam("twice.example");
     Callable<JsonNode> request = () -> admin.ok("PUT " + path(), "{}");
@@ -443,6 +478,7 @@ class OffboardingTest {
     assertThat(List.of("ben", "invoices"))
         .allMatch(name -> targets(name).equals(List.of(at("sara"))));
     assertThat(admin.status("GET /v1/aliases/" + at("gus"))).isEqualTo(404);
+    assertThat(run("account", "undelete", at("ben")).err()).contains("remove that alias first");
     run("alias", "remove", at("ben")).succeeded();
     run("account", "undelete", at("ben")).succeeded();
     assertThat(admin.ok("GET /v1/accounts/" + at("ben") + "/suspension").get("inbound").asText())
