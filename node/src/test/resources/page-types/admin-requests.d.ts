@@ -37,9 +37,8 @@ interface PageState {
   status: Api.ClusterStatus;
   throttles?: Api.ThrottleStatus;
   busiestAccounts?: Api.AccountLoadBody[];
-  trace?: Api.QueueMessage[] | null;
   heldMail?: Api.HeldMail | null;
   outboundCounts?: {domain: string, report: Api.DeliverabilityReport};
-  events?: Partial<Api.TraceEvents> & {path: 'GET /v1/trace/events', until?: string, error?: string};
+  events?: Partial<Api.TraceEvents> & {path: string, until: string, searchedAt: number, error?: string};
   [other: string]: any;
 }

@@ -8,7 +8,8 @@ import {linesView, saveCsv, scrollingView, showReport} from './account-report.js
 import {setSelected} from './account-selection.js';
 import {isOwnAccount} from './account-views.js';
 import {ask, part} from './api.js';
-import {INBOUND_FIELD, resumeAccount, suspendAccount, withTypedConfirmation} from './lifecycle.js';
+import {resumeOne} from './handover.js';
+import {INBOUND_FIELD, suspendAccount, withTypedConfirmation} from './lifecycle.js';
 import {t} from './texts/accounts.js';
 import {t as common} from './texts/common.js';
 import {t as offboarding} from './texts/offboarding.js';
@@ -86,7 +87,11 @@ export function bulkCommands(/** @type {string[]} */ addresses) {
       },
     },
     {...named(t('suspend')), text: t('suspendText'), isDanger: true, fields: [INBOUND_FIELD], run: (values) => run(unlessOwn((address) => suspendAccount(address).run(values)))},
-    {...named(t('resume')), run: () => run((address) => resumeAccount(address).run({}))},
+    {
+      ...named(t('resume')),
+      fields: [{name: 'handover', label: offboarding('endHandovers'), type: 'checkbox', value: 'true'}],
+      run: ({handover}) => run((address) => resumeOne(address, Boolean(handover))),
+    },
     withTypedConfirmation(String(addresses.length), {
       ...named(common('remove')),
       text: `${t('removeText')} ${offboarding('bulkRemovalText')}`,

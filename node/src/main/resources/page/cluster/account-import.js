@@ -7,8 +7,9 @@ import {failuresView, forEachAccount, linksView, progressView} from './account-b
 import {createLink, translateRefusal} from './account-password.js';
 import {saveCsv, scrollingView, showReport} from './account-report.js';
 import {ask} from './api.js';
-import {beginCommand} from './command.js';
+import {beginCommand, shownDomain} from './command.js';
 import {pill} from './layout.js';
+import {withQuery} from './paging.js';
 import {dataTable} from './table.js';
 import {readText} from './upload.js';
 import {t} from './texts/accounts.js';
@@ -32,11 +33,13 @@ export const importAccounts = {
   run: ({lines}) => preview(lines),
 };
 
+const csvOptions = () => ({invite: 'true', 'refuse-common-passwords': 'true', 'min-password-length': String(MIN_PASSWORD_LENGTH), domain: shownDomain()});
+
 const describe = (/** @type {Api.AccountImporterFailure} */ {line, address, error}) => [t('line', line), address, translateRefusal(error)].filter(Boolean).join(': ');
 
 async function preview(/** @type {string} */ text) {
   /** @type {Api.AccountCsvPreview} */
-  const found = await ask(`POST /v1/accounts/preview-csv?invite=true&refuse-common-passwords=true&min-password-length=${MIN_PASSWORD_LENGTH}`, text);
+  const found = await ask(withQuery('POST /v1/accounts/preview-csv', csvOptions()), text);
   if (!found.valid) {
     throw new Error([t('nothingToImport'), ...found.failures.map(describe)].join('\n'));
   }
@@ -65,7 +68,7 @@ const quotaText = (/** @type {number | null} */ limit) => (limit === null ? comm
 
 async function importText(/** @type {string} */ text, /** @type {number} */ total) {
   const {question} = state;
-  const batches = await ask(`POST /v1/accounts/parse-csv?invite=true&refuse-common-passwords=true&min-password-length=${MIN_PASSWORD_LENGTH}`, text);
+  const batches = await ask(withQuery('POST /v1/accounts/parse-csv', csvOptions()), text);
   let [added, present] = [0, 0];
   const failures = batches.flatMap((batch) => batch.failures);
   const invited = [];

@@ -4,7 +4,8 @@ import {linesView, showReport} from './account-report.js';
 import {vacationView} from './account-vacation.js';
 import {domainOf} from './account-views.js';
 import {ask, part} from './api.js';
-import {commandButton, word, words} from './command.js';
+import {commandButton, word} from './command.js';
+import {addressList} from './input.js';
 import {cardView, factsView, pill} from './layout.js';
 import {inactiveView} from './lifecycle.js';
 import {namePart} from './name-part.js';
@@ -46,8 +47,8 @@ const editForward = (/** @type {string} */ address, /** @type {Api.ForwardBody |
     {name: 'targets', label: t('forwardTo'), hint: t('severalAddresses'), value: forward?.targets.join(', ')},
     {name: 'keep', label: t('keepCopy'), type: 'checkbox', value: forward?.keep === false ? '' : 'true'},
   ],
-  line: ({targets, keep}) => `staffetta account forward ${word(address)} ${words(targets || 'TARGET').map(word).join(' ')} --replace${keep ? ' --keep' : ''}`,
-  run: ({targets, keep}) => ask(`PUT /v1/forwards/${part(address)}`, {targets: words(targets), keep: Boolean(keep)}),
+  line: ({targets, keep}) => `staffetta account forward ${word(address)} ${addressList(targets || 'TARGET', domainOf(address)).map(word).join(' ')} --replace${keep ? ' --keep' : ''}`,
+  run: ({targets, keep}) => ask(`PUT /v1/forwards/${part(address)}`, {targets: addressList(targets, domainOf(address)), keep: Boolean(keep)}),
 });
 
 /** @returns {Command} */

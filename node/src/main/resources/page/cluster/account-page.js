@@ -8,15 +8,15 @@ import {resetPassword} from './account-password.js';
 import {SECURITY_TAB} from './account-security.js';
 import {SENDING_TAB} from './account-sending.js';
 import {domainOf, personView} from './account-views.js';
-import {part} from './api.js';
+import {ask, part} from './api.js';
 import {commandButton} from './command.js';
+import {fetchHandover, handoverText, resumeAccount} from './handover.js';
 import {backLink, currentTab, href, loadingView, pageHead, tabsView} from './layout.js';
-import {resumeAccount, suspendAccount} from './lifecycle.js';
+import {suspendAccount} from './lifecycle.js';
 import {loadPage, pageData} from './page-data.js';
 import {SHARING_TAB} from './sharing.js';
 import {supportButton} from './support.js';
 import {t} from './texts/account-page.js';
-import {t as offboarding} from './texts/offboarding.js';
 
 /**
  * @typedef {object} Tab
@@ -30,13 +30,17 @@ const TABS = [OVERVIEW_TAB, SECURITY_TAB, MAIL_TAB, SHARING_TAB, SENDING_TAB];
 
 const openTab = () => TABS.filter(({key}) => key === currentTab(TABS))[0];
 
-export const loadAccountPage = (/** @type {string} */ address) => loadPage({
-  account: `GET /v1/accounts/${part(address)}`,
-  suspension: `GET /v1/accounts/${part(address)}/suspension`,
-  domain: `GET /v1/domains/${part(domainOf(address))}/settings`,
-  mailClient: loadMailClient(),
-  ...openTab().requests(address),
-});
+export function loadAccountPage(/** @type {string} */ address) {
+  const suspension = ask(`GET /v1/accounts/${part(address)}/suspension`);
+  return loadPage({
+    account: `GET /v1/accounts/${part(address)}`,
+    suspension,
+    handover: suspension.then((found) => (found.suspended ? fetchHandover(address, found) : null)),
+    domain: `GET /v1/domains/${part(domainOf(address))}/settings`,
+    mailClient: loadMailClient(),
+    ...openTab().requests(address),
+  });
+}
 
 const partyText = (/** @type {string} */ by) =>
   by === 'operator' ? `${t('byOperator')} ${t('onlyOperator')}` : t(by === 'scim' ? 'byProvider' : 'byAdministrator');
@@ -44,7 +48,7 @@ const partyText = (/** @type {string} */ by) =>
 export function accountPageView(/** @type {string} */ address) {
   const back = backLink(href('domains', domainOf(address), 'accounts'), t('accountsOf', domainOf(address)));
   // The previous tab's answers keep the heading, and the focus on the tabs, while this one loads.
-  const {account, suspension, domain} = state.page?.data.account?.address === address ? state.page.data : pageData();
+  const {account, suspension, handover, domain} = state.page?.data.account?.address === address ? state.page.data : pageData();
   if (!account) {
     return [back, pageHead(address), loadingView()];
   }
@@ -56,9 +60,9 @@ export function accountPageView(/** @type {string} */ address) {
     ${pageHead(html`<span class="person">${personView(account)}</span>`,
       suspension.suspended ? '' : supportButton(account.address, domain.settings),
       hasOwn ? '' : commandButton(suspendAccount(account.address)), commandButton(resetPassword(account.address), 'first'))}
-    ${suspension.suspended ? html`<div class="card wrong suspensions">
-      <p>${suspension.inbound === 'forward' && !suspension.domainSuspended ? offboarding('suspendedForwards') : t(suspension.inbound === 'defer' ? 'suspendedDefers' : 'suspendedKeeps')}</p>
-      ${parties.map(({by}) => html`<p>${partyText(by)} ${commandButton(resumeAccount(account.address, by))}</p>`)}
+    ${handover ? html`<div class="card wrong suspensions">
+      <p>${suspension.inbound === 'forward' && !suspension.domainSuspended ? handoverText(handover) : t(suspension.inbound === 'defer' ? 'suspendedDefers' : 'suspendedKeeps')}</p>
+      ${parties.map(({by}) => html`<p>${partyText(by)} ${commandButton(resumeAccount(handover, by))}</p>`)}
     </div>` : ''}
     ${tabsView(TABS)}
     ${pageData().account ? html`<div class="account-cards">${openTab().view(account, pageData())}</div>` : loadingView()}`;

@@ -1,12 +1,12 @@
-// Restores deleted mail and removed accounts. Listing them is audited, so it happens only on request.
-import {bytes} from '../parts/amounts.js';
-import {html} from '../parts/html.js';
-import {state} from '../parts/state.js';
+// Restores deleted mail, contacts and events. Listing them is audited, so it happens only on request.
+import {html, live} from '../parts/html.js';
+import {change, state} from '../parts/state.js';
 import {linesView, scrollingView, showReport} from './account-report.js';
-import {domainOf, inDomain} from './account-views.js';
 import {ask, part} from './api.js';
 import {beginCommand, word} from './command.js';
-import {localTime} from './format.js';
+import {isInFolder, selections} from './deleted-selection.js';
+import {enteredTime, localTime} from './format.js';
+import {addressView} from './layout.js';
 import {withTypedConfirmation} from './lifecycle.js';
 import {withQuery} from './paging.js';
 import {dataTable} from './table.js';
@@ -27,8 +27,8 @@ export const findDeletedMail = (/** @type {string} */ address) => ({
     {name: 'since', label: t('deletedSince'), type: 'datetime-local', isOptional: true},
   ],
   run: async ({type, folder, since}) => {
-    const query = {type, folder, since: since && new Date(since).toISOString()};
-    const {items, next} = await ask(withQuery(`GET /v1/accounts/${part(address)}/deleted`, query));
+    const query = {type, folderName: folder.trim(), since: enteredTime(since)};
+    const {items, next} = await ask(withQuery(`GET /v1/accounts/${part(address)}/deleted`, {type, 'folder-name': query.folderName, since: query.since}));
     if (!items.length && !next) {
       throw new Error(t('nothingDeleted'));
     }
@@ -37,12 +37,23 @@ export const findDeletedMail = (/** @type {string} */ address) => ({
 });
 
 /** @returns {Command} */
-function restoreMail(/** @type {string} */ address, /** @type {Record<string, string>} */ {type, folder, since}, /** @type {Api.DeletedItem[]} */ items, /** @type {boolean} */ hasMore) {
-  const ids = new Set();
+function restoreMail(/** @type {string} */ address, /** @type {Record<string, string>} */ {type, folderName, since}, /** @type {Api.DeletedItem[]} */ items, /** @type {boolean} */ hasMore) {
+  /** @type {Set<Api.DeletedItem>} */
+  const ticked = new Set();
+  const checkbox = (/** @type {Api.DeletedItem} */ item) => {
+    const isImplied = isInFolder(item, [...ticked]);
+    const toggle = () => {
+      if (!ticked.delete(item)) {
+        ticked.add(item);
+      }
+      change();
+    };
+    return html`<input type="checkbox" aria-label=${item.subject || item.folder} .checked=${live(isImplied || ticked.has(item))} ?disabled=${isImplied} @change=${toggle}>`;
+  };
   const table = () => dataTable('deleted', [
-    {label: t('restore'), kind: 'select', cell: ({id, subject}) => id && html`<input type="checkbox" aria-label=${subject || t('restore')} @change=${() => ids.delete(id) || ids.add(id)}>`},
-    {label: t('subject'), cell: ({subject}) => subject},
-    {label: t('sender'), cell: ({from}) => from},
+    {label: t('restore'), kind: 'select', cell: checkbox},
+    {label: t('subject'), cell: ({id, subject}) => (id ? subject : html`<b>${t('wholeFolder')}</b>`)},
+    {label: t('sender'), cell: ({from}) => addressView(from)},
     {label: t('folder'), cell: (item) => item.folder},
     {label: t('deleted'), kind: 'nowrap', cell: ({deletedAt}) => localTime(deletedAt)},
   ], items);
@@ -52,57 +63,38 @@ function restoreMail(/** @type {string} */ address, /** @type {Record<string, st
     text: `${t('chooseDeleted')} ${hasMore ? t('moreDeleted') : ''}`,
     fields: state.caller.operator ? [{name: 'ignoreQuota', label: t('ignoreQuota'), type: 'checkbox'}] : [],
     body: () => html`<div class="account-report">${scrollingView(t('deleted'), table())}</div>`,
-    run: ({ignoreQuota}) => restoreAll(address, {type, folder: folder || null, since: since || null, ids: [...ids], ignoreQuota: Boolean(ignoreQuota)}),
+    run: async ({ignoreQuota}) => {
+      const terms = {type, folderName: folderName || null, since: since || null, ignoreQuota: Boolean(ignoreQuota)};
+      return describe(type, await restoreAll(address, selections([...ticked]).map((selection) => ({...terms, ...selection}))));
+    },
   };
 }
 
-async function restoreAll(/** @type {string} */ address, /** @type {Partial<Api.UndeleteBody>} */ body) {
-  let [restored, overQuota] = [0, 0];
-  const overLimit = new Set();
-  let after = null;
-  do {
-    /** @type {Api.UndeleteResponse} */
-    const some = await ask(`POST /v1/accounts/${part(address)}/undelete`, {...body, after});
-    restored += some.messages;
-    overQuota += some.overQuota;
-    for (const name of some.foldersOverLimit ?? []) overLimit.add(name);
-    after = some.next;
-  } while (after);
-  const folders = overLimit.size ? ` ${t('foldersOverLimit', overLimit.size)}` : '';
-  return `${t(body.type === 'mail' ? 'restoredMessages' : 'restoredItems', restored)} ${overQuota ? t('overQuota', overQuota) : ''}${folders}`;
+async function restoreAll(/** @type {string} */ address, /** @type {Partial<Api.UndeleteBody>[]} */ requests) {
+  /** @type {Api.UndeleteResponse[]} */
+  const responses = [];
+  for (const body of requests) {
+    do {
+      responses.push(await ask(`POST /v1/accounts/${part(address)}/undelete`, {...body, after: responses.at(-1)?.next}));
+    } while (responses.at(-1)?.next);
+  }
+  return responses;
 }
 
-/** @returns {Command} */
-export const findRemovedAccount = (/** @type {string} */ domain) => ({
-  title: t('restoreAccount'),
-  button: t('restoreAccount'),
-  confirm: common('search'),
-  text: t('restoreAccountText'),
-  fields: [{name: 'address', label: common('address')}],
-  run: async (values) => {
-    const address = inDomain(values.address, domain);
-    const {removedAccounts} = await ask(`GET /v1/accounts/${part(address)}/deleted?limit=1`);
-    if (!removedAccounts.length) {
-      throw new Error(t('nothingDeleted'));
-    }
-    beginCommand(restoreAccount(address, removedAccounts));
-  },
-});
-
-/** @returns {Command} */
-const restoreAccount = (/** @type {string} */ address, /** @type {Api.RemovedAccountsRemoval[]} */ removals) => ({
-  title: t('restoreAccount'),
-  button: t('restore'),
-  fields: [
-    {name: 'removal', label: t('deleted'), options: removals.map(({id, removedAt, size}) => [id, `${localTime(removedAt)} (${bytes(size)})`])},
-    {name: 'as', label: t('restoreAs'), value: address},
-  ],
-  body: () => (state.caller.operator ? html`<p><button type="button" class="link" @click=${() => beginCommand(purgeDeleted(address))}>${t('purge')}</button></p>` : ''),
-  run: async ({removal, as}) => {
-    const {account, notRestored} = await ask(`POST /v1/accounts/${part(address)}/undelete`, {removal, as: inDomain(as, domainOf(address))});
-    showReport(t('restored', account ?? address), () => (notRestored.length ? [t('notRestored'), linesView(notRestored)] : ''));
-  },
-});
+/** What is missing is said in a dialog, since a notice soon disappears. */
+function describe(/** @type {string} */ type, /** @type {Api.UndeleteResponse[]} */ responses) {
+  const sum = (/** @type {'messages' | 'overQuota'} */ field) => responses.reduce((total, each) => total + each[field], 0);
+  const names = (/** @type {'folders' | 'foldersOverLimit'} */ field) => [...new Set(responses.flatMap((each) => each[field]))];
+  const [restored, overQuota, folders, overLimit] = [sum('messages'), sum('overQuota'), names('folders'), names('foldersOverLimit')];
+  const messages = restored || !folders.length ? t(type === 'mail' ? 'restoredMessages' : 'restoredItems', restored) : '';
+  if (!folders.length && !overQuota && !overLimit.length) {
+    return messages;
+  }
+  return showReport(t('restoreMail'), () => html`
+    <p>${messages} ${folders.length ? t('restoredFolders', folders.length) : ''}</p>
+    ${folders.length ? [scrollingView(t('folder'), linesView(folders)), html`<p class="unknown">${t('shareAgain')}</p>`] : ''}
+    <p class="wrong">${overQuota ? t('overQuota', overQuota) : ''} ${overLimit.length ? t('foldersOverLimit', overLimit.length) : ''}</p>`);
+}
 
 export const purgeDeleted = (/** @type {string} */ address) => withTypedConfirmation(address, {
   title: t('purge'),

@@ -12,9 +12,6 @@ const NEARLY_FULL = 0.9;
 
 export const domainOf = (/** @type {string} */ address) => address.slice(address.lastIndexOf('@') + 1);
 
-/** Completes what was typed without an @. */
-export const inDomain = (/** @type {string} */ typed, /** @type {string} */ domain) => (typed.includes('@') || !domain ? typed.trim() : `${typed.trim()}@${domain}`);
-
 export const isOwnAccount = (/** @type {string} */ address) => state.caller.name === address;
 
 /** The server records only the day in UTC, which a time zone must not shift. */

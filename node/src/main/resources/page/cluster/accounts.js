@@ -8,13 +8,14 @@ import {importAccounts} from './account-import.js';
 import {accountPageView, loadAccountPage} from './account-page.js';
 import {LINK_OR_PASSWORD_FIELDS, createLink, explainRefusal, showLink} from './account-password.js';
 import {notifyFailure, saveCsv, showReport} from './account-report.js';
+import {restoreButton} from './account-restore.js';
 import {allMatchingAddresses, loadMatches, matchesPagerView, scopeFiltersTo, statusFilterView} from './account-search.js';
 import {clearSelection, selectBox, selectOnly, selectedAccounts} from './account-selection.js';
-import {findRemovedAccount} from './account-undelete.js';
-import {dayOrNever, domainOf, inDomain, marksView, personView, storageView} from './account-views.js';
+import {dayOrNever, domainOf, marksView, personView, storageView} from './account-views.js';
 import {ask, askPage, part} from './api.js';
 import {commandButton, selected, shownDomain, word} from './command.js';
-import {cardView, href, pageHead, pill} from './layout.js';
+import {inDomain} from './input.js';
+import {addressView, addressesView, cardView, href, pageHead, pill} from './layout.js';
 import {pageData} from './page-data.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
 import {dataTable} from './table.js';
@@ -99,8 +100,8 @@ function bulkView(/** @type {string} */ domain, /** @type {Api.AccountSummary[]}
 }
 
 const forwardsView = () => (list('forwards').items?.length ? cardView({title: t('forwards')}, dataTable('forwards', [
-  {label: common('account'), cell: ({address}) => html`<a href=${href('accounts', address, 'mail')}>${address}</a>`},
-  {label: t('forwardsTo'), cell: ({targets, inactive}) => html`${targets.join(', ')} ${inactive ? pill(offboarding('inactive'), 'warn') : ''}`},
+  {label: common('account'), cell: ({address}) => html`<a href=${href('accounts', address, 'mail')}>${addressView(address)}</a>`},
+  {label: t('forwardsTo'), cell: ({targets, inactive}) => html`${addressesView(targets)} ${inactive ? pill(offboarding('inactive'), 'warn') : ''}`},
 ], list('forwards').items ?? []), pagerView('forwards', '')) : '');
 
 export function accountsView() {
@@ -110,7 +111,7 @@ export function accountsView() {
   const domain = shownDomain();
   const rows = (domain ? pageData().matches?.accounts : list('accounts').items) ?? [];
   return html`
-    ${pageHead(common('accounts'), commandButton(findRemovedAccount(domain)), html`<button @click=${() => exportCsv(domain)}>${t('exportCsv')}</button>`,
+    ${pageHead(common('accounts'), restoreButton(domain), html`<button @click=${() => exportCsv(domain)}>${t('exportCsv')}</button>`,
       commandButton(importAccounts), commandButton(addAccount(domain), 'first'))}
     <div class="line account-tools ${state.isSearching ? 'searching' : ''}">${filterView('accounts', t(domain ? 'search' : 'searchPrefix'), true)}${domain ? statusFilterView() : ''}</div>
     ${domain ? '' : html`<p class="soft small">${t('openDomain')}</p>`}

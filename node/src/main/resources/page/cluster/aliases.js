@@ -1,7 +1,8 @@
 import {html} from '../parts/html.js';
 import {NotFound, ask, part} from './api.js';
 import {commandButton, commandColumn, shownDomain, word} from './command.js';
-import {pageHead, pill, withNote} from './layout.js';
+import {addressList, inDomain} from './input.js';
+import {addressView, addressesView, pageHead, pill, withNote} from './layout.js';
 import {listMark, listSettings} from './list-settings.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
 import {dataTable} from './table.js';
@@ -19,7 +20,7 @@ export const aliasesView = () => html`
   ${pageHead(t('title'), commandButton(add(), 'first'))}
   <div class="line">${filterView('aliases', shownDomain() ? common('search') : t('search'), true)}</div>
   ${dataTable('aliases', [
-    {label: common('address'), cell: (alias) => html`<b>${alias.address}</b>`},
+    {label: common('address'), cell: (alias) => html`<b>${addressView(alias.address)}</b>`},
     {label: t('type'), cell: (alias) => listMark(alias) || pill(t(alias.address.startsWith('*@') ? 'catchAll' : 'alias'))},
     {label: t('members'), cell: membersView},
     commandColumn((alias) => [editMembers(alias), listSettings(alias), remove(alias)]),
@@ -27,12 +28,9 @@ export const aliasesView = () => html`
   ${pagerView('aliases', t('empty'))}`;
 
 const membersView = (/** @type {Api.AliasBody} */ {targets}) =>
-  withNote(targets.slice(0, MAX_SHOWN_MEMBERS).join(', '), targets.length > MAX_SHOWN_MEMBERS ? t('more', targets.length - MAX_SHOWN_MEMBERS) : '');
+  withNote(addressesView(targets.slice(0, MAX_SHOWN_MEMBERS)), targets.length > MAX_SHOWN_MEMBERS ? t('more', targets.length - MAX_SHOWN_MEMBERS) : '');
 
-/** The addresses in a field. A quoted local part may contain separators (RFC 5321 4.1.2). */
-const addresses = (/** @type {string} */ text) => [...new Set((text.match(/(?:"(?:\\.|[^"\\])*"|[^\s,;])+/g) ?? []).map(inDomain))];
-
-const inDomain = (/** @type {string} */ address) => (address.includes('@') || !shownDomain() ? address.trim() : `${address.trim()}@${shownDomain()}`);
+const addresses = (/** @type {string} */ text) => addressList(text, shownDomain());
 
 const membersField = (/** @type {string[]} */ targets) => ({name: 'targets', label: t('members'), type: 'area', hint: t('membersHint'), value: targets.join('\n')});
 
@@ -44,9 +42,9 @@ const add = () => ({
   title: t('add'),
   button: t('add'),
   fields: [{name: 'address', label: common('address'), hint: t('addressHint', `team@${shownDomain() || 'example.com'}`, `*@${shownDomain() || 'example.com'}`)}, membersField([])],
-  line: ({address, targets}) => `staffetta alias add ${word(inDomain(address || 'ADDRESS'))} ${addresses(targets || 'TARGET').map(word).join(' ')}`,
+  line: ({address, targets}) => `staffetta alias add ${word(inDomain(address || 'ADDRESS', shownDomain()))} ${addresses(targets || 'TARGET').map(word).join(' ')}`,
   run: async (values) => {
-    const address = inDomain(values.address);
+    const address = inDomain(values.address, shownDomain());
     if (await fetchAlias(address).catch((failure) => (failure instanceof NotFound ? null : Promise.reject(failure)))) {
       throw new Error(t('exists', address));
     }

@@ -137,14 +137,14 @@ export const part = /** @type {(value: string | number) => Api.Part} */ (encodeU
 
 /** Repeats a change that is made to some at a time until it is made to all. */
 export async function untilDone(/** @type {Api.RequestFor<Api.QueueAdminChanged>} */ request) {
-  let changed = 0;
-  let busy = 0;
+  const total = {changed: 0, busy: 0, held: 0, silent: 0};
   for (let next = /** @type {string | null} */ (''); next !== null; ) {
     const separator = request.includes('?') ? '&' : '?';
     const some = await ask(/** @type {typeof request} */ (next ? `${request}${separator}after=${part(next)}` : request));
-    changed += some.changed;
-    busy += some.busy;
+    for (const count of /** @type {(keyof typeof total)[]} */ (Object.keys(total))) {
+      total[count] += some[count];
+    }
     next = some.next;
   }
-  return {changed, busy};
+  return total;
 }

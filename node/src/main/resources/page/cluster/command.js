@@ -24,8 +24,11 @@ export const selected = () => decoded(location.hash.split('/')[2] ?? '');
 /** Whether the running command has opened another dialog, with its next step or its result. */
 const isFollowedUp = () => state.question && !state.isBusy;
 
+/** The caller's domain, if they have exactly one. */
+export const onlyDomain = () => (state.caller.domains.length === 1 ? state.caller.domains[0] : '');
+
 /** The domain in the URL, or else the caller's only one; empty if there is neither. */
-export const shownDomain = () => selected() || (state.caller.domains.length === 1 ? state.caller.domains[0] : '');
+export const shownDomain = () => selected() || onlyDomain();
 
 /** Opens a command's dialog. Operators also see the equivalent command line. */
 export const beginCommand = (/** @type {Command} */ command) => begin({

@@ -55,7 +55,10 @@ function isHostedElsewhere(/** @type {string} */ domain) {
 const movingView = (/** @type {string} */ domain) => html`<div class="card moving"><b>${t('hostedElsewhere')}</b><ol>
   <li><a href=${href('domains', domain, 'migration')}>${t('migrateFirst')}</a></li><li>${t('thenSwitch')}</li><li>${t('dmarcLast')}</li></ol></div>`;
 
-const waitsForMx = (/** @type {CheckedRecordSet} */ {purpose, data, finding}) => finding?.state === 'WRONG' && purpose === 'SENDERS' && finding.found.join() === data.join();
+/** The SPF record is as suggested, and fails because of the MX record or the addresses of its hosts. */
+const failsIndirectly = (/** @type {CheckedRecordSet} */ {purpose, data, finding}) => finding?.state === 'WRONG' && purpose === 'SENDERS' && finding.found.join() === data.join();
+
+const hasMx = (/** @type {string} */ domain) => checkedRecords(domain).some(({type, finding}) => type === 'MX' && finding?.state === 'RIGHT');
 
 /** An optional record is required to be right if a wrong one harms mail. */
 const isRequired = (/** @type {CheckedRecordSet} */ set) => set.needed || set.finding?.needed;
@@ -79,10 +82,10 @@ function spfRecord(/** @type {Api.ExpectedRecordSet} */ set, /** @type {Api.Doma
 }
 
 const recordsTable = (/** @type {string} */ domain, /** @type {CheckedRecordSet[]} */ sets) => dataTable('records', [
-  {label: common('status'), cell: (set) => (waitsForMx(set) ? pill(t('waiting'), 'warn') : findingPill(set.finding))},
+  {label: common('status'), cell: (set) => (failsIndirectly(set) && !hasMx(domain) ? pill(t('waiting'), 'warn') : findingPill(set.finding))},
   {label: t('type'), cell: ({type, purpose}) => withNote(html`<b>${type}</b>`, t.or(purpose, ''))},
   {label: common('name'), cell: ({name}) => copyView(name === domain ? '@' : name.slice(0, -domain.length - 1))},
-  {label: t('value'), cell: (set) => (set.data.length ? [set.data.map((data) => valueView(set.type, data)), problemView(set)] : t('noKey'))},
+  {label: t('value'), cell: (set) => (set.data.length ? [set.data.map((data) => valueView(set.type, data)), problemView(domain, set)] : t('noKey'))},
 ], sets);
 
 /** DNS providers have fields of their own for the numbers of MX and SRV records. */
@@ -96,10 +99,10 @@ function valueView(/** @type {string} */ type, /** @type {string} */ data) {
 const findingPill = (/** @type {Api.DomainCheckFinding | undefined} */ finding) =>
   finding ? pill(t(finding.state), finding.state === 'RIGHT' ? 'good' : finding.state === 'WRONG' ? 'bad' : finding.needed ? 'warn' : '') : pill(t('unchecked'));
 
-function problemView(/** @type {CheckedRecordSet} */ set) {
+function problemView(/** @type {string} */ domain, /** @type {CheckedRecordSet} */ set) {
   const {finding} = set;
-  if (finding && waitsForMx(set)) {
-    return html`<p class="small">${t('spfNeedsMx')}</p><p class="small soft" lang="en">${finding.remark}</p>`;
+  if (finding && failsIndirectly(set)) {
+    return html`<p class="small">${t(hasMx(domain) ? 'spfNeedsAddresses' : 'spfNeedsMx')}</p><p class="small soft" lang="en">${finding.remark}</p>`;
   }
   if (finding?.state === 'WRONG') {
     return html`<p class="small wrong">${t('found', finding.found.join(', '))}</p><p class="small soft" lang="en">${finding.remark}</p>`;

@@ -9,6 +9,7 @@ import {loadDnsStatuses} from './dns-status.js';
 import {checkButton, loadRecords, requiredRecordsView} from './dns.js';
 import {outcomePill} from './events.js';
 import {localTime, number} from './format.js';
+import {holdsView, loadHolds} from './hold-notices.js';
 import {copyView, href, loadingView, pageHead, totalsView} from './layout.js';
 import {askRarely, loadPage, pageData} from './page-data.js';
 import {t as common} from './texts/common.js';
@@ -17,6 +18,7 @@ import {t} from './texts/domain.js';
 const PAUSE_MILLIS = 10_000;
 
 export async function loadOverview(/** @type {string} */ domain) {
+  loadHolds(domain);
   await Promise.all([
     loadRecords(domain),
     loadDnsStatuses([domain]),
@@ -43,6 +45,7 @@ export function overviewView(/** @type {string} */ domain) {
   const done = steps.filter(({isDone}) => isDone).length;
   return html`
     ${suspension.suspended ? html`<p class="card wrong">${t('isSuspended')}</p>` : ''}
+    ${holdsView()}
     ${aliasDomains.aliasOf ? html`<p class="card">${t('aliasOf', aliasDomains.aliasOf)}</p>` : ''}
     ${usage.usedBytes ? totalsView([
       [common('accounts'), ofLimit(usage.accounts, usage.maxAccounts, number)],
@@ -81,7 +84,7 @@ function accountStep(/** @type {string} */ domain) {
 function messageStep(/** @type {string} */ domain) {
   const {usage, firstAccount} = pageData();
   const event = pageData().lastEvent;
-  const hasArrived = event?.outcome === 'delivered';
+  const hasArrived = event?.status === 'delivered';
   const isDone = hasRecords(domain) && (hasArrived || usage.usedBytes > 0);
   const title = t('testMessage');
   if (!firstAccount) {
@@ -92,6 +95,6 @@ function messageStep(/** @type {string} */ domain) {
     isDone,
     actions: html`<a class="button" href="mailto:${part(firstAccount).replace('%40', '@')}?subject=Test">${t('writeTest')}</a>`,
     content: html`${isDone ? '' : html`<p><span class="soft">${t('testText')}</span> ${copyView(firstAccount)}</p>`}
-      ${event ? html`<p role="status">${hasArrived ? t('arrived', event.from || '<>', localTime(event.time)) : html`${outcomePill(event.outcome)} <bdi>${event.from} ${event.detail}</bdi>`}</p>` : ''}`,
+      ${event ? html`<p role="status">${hasArrived ? t('arrived', event.from || '<>', localTime(event.time)) : html`${outcomePill(event.status)} <bdi>${event.from} ${event.detail}</bdi>`}</p>` : ''}`,
   };
 }

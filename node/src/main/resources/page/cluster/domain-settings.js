@@ -1,8 +1,9 @@
 import {html} from '../parts/html.js';
 import {change, state} from '../parts/state.js';
 import {ask, isHttps, part} from './api.js';
-import {commandButton, word, words} from './command.js';
+import {commandButton, word} from './command.js';
 import {localTime} from './format.js';
+import {addressList, inDomain} from './input.js';
 import {cardView, loadingView, pill, withNote} from './layout.js';
 import {oidcView} from './oidc.js';
 import {loadPage, pageData} from './page-data.js';
@@ -63,8 +64,8 @@ const setPostmaster = (/** @type {string} */ domain, /** @type {string[]} */ cur
   button: common('edit'),
   confirm: common('save'),
   fields: [{name: 'targets', label: t('recipients'), value: current.join(', ')}],
-  line: ({targets}) => `staffetta domain postmaster ${word(domain)} ${words(targets).map(word).join(' ')}`,
-  run: ({targets}) => ask(`PUT /v1/aliases/${part(`postmaster@${domain}`)}`, {targets: words(targets)}),
+  line: ({targets}) => `staffetta domain postmaster ${word(domain)} ${addressList(targets, domain).map(word).join(' ')}`,
+  run: ({targets}) => ask(`PUT /v1/aliases/${part(`postmaster@${domain}`)}`, {targets: addressList(targets, domain)}),
 });
 
 /** @returns {Command} */
@@ -73,8 +74,8 @@ const addAdministrator = (/** @type {string} */ domain) => ({
   button: t('addAdministrator'),
   text: t(isHttps ? 'addAdministratorText' : 'addAdministratorOperatorText', domain),
   fields: [{name: 'address', label: common('account')}],
-  line: ({address}) => `staffetta admin add ${word(address || 'ADDRESS')} --domain ${word(domain)}`,
-  run: ({address}) => ask(`PUT /v1/domains/${part(domain)}/administrators/${part(address)}`),
+  line: ({address}) => `staffetta admin add ${word(inDomain(address, domain) || 'ADDRESS')} --domain ${word(domain)}`,
+  run: ({address}) => ask(`PUT /v1/domains/${part(domain)}/administrators/${part(inDomain(address, domain))}`),
 });
 
 /** @returns {Command} */

@@ -2,8 +2,9 @@ import {html, repeat} from '../parts/html.js';
 import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {ask, part} from './api.js';
-import {commandButton, selected, word} from './command.js';
+import {commandButton, selected, shownDomain, word} from './command.js';
 import {enteredTime, localTime} from './format.js';
+import {inDomain} from './input.js';
 import {list, loadList, pagerView, withQuery} from './paging.js';
 import {secureAccount} from './secure-account.js';
 import {plainTable} from './table.js';
@@ -111,6 +112,9 @@ const discardRequest = (/** @type {Api.HoldInfo} */ hold, /** @type {Record<stri
   keep: shownSamples(hold).map(({id}) => id).filter((id) => values[id]),
 });
 
+/** Only operators can hold a domain, and its name has a dot. */
+const typedSender = (/** @type {string} */ text) => inDomain(text, state.caller.operator && text.includes('.') ? '' : shownDomain());
+
 /**
  * Holds a warned sender, or one that the dialog asks for.
  * @returns {Command}
@@ -125,6 +129,6 @@ export const holdSender = (/** @type {Api.HoldInfo | undefined} */ warned = unde
     {name: 'sender', label: common(state.caller.operator ? 'accountOrDomain' : 'account'), value: warned?.sender, isShown: () => !warned},
     {name: 'reason', label: t('reason'), value: warned?.reason, hint: t('reasonHint')},
   ],
-  line: ({sender, reason}) => `staffetta held add ${word(sender || 'SENDER')} --reason ${word(reason)}`,
-  run: ({sender, reason}) => ask(`POST /v1/holds/${part(warned?.id ?? sender.trim())}`, {reason}).then(hideSamples),
+  line: ({sender, reason}) => `staffetta held add ${word(typedSender(sender) || 'SENDER')} --reason ${word(reason)}`,
+  run: ({sender, reason}) => ask(`POST /v1/holds/${part(warned?.id ?? typedSender(sender))}`, {reason}).then(hideSamples),
 });

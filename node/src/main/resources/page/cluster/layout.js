@@ -58,6 +58,12 @@ export function copyButton(/** @type {string} */ text) {
 /** A value to paste elsewhere, with its copy button. */
 export const copyView = (/** @type {string} */ text) => html`<span class="copyable"><code>${text}</code>${copyButton(text)}</span>`;
 
+/** An address that a table keeps on one line if it can, and otherwise breaks at its @. */
+export const addressView = (/** @type {string} */ address) =>
+  html`<bdi class="address" dir="ltr">${address.split(/(?=@)/).map((piece, index) => (index ? html`<wbr>${piece}` : piece))}</bdi>`;
+
+export const addressesView = (/** @type {string[]} */ addresses) => addresses.map((each, index) => [index ? ', ' : '', addressView(each)]);
+
 /** A value with a smaller line below it. */
 export const withNote = (/** @type {unknown} */ content, /** @type {unknown} */ note) =>
   html`<bdi>${content}</bdi>${note ? html`<br><small class="soft"><bdi>${note}</bdi></small>` : ''}`;

@@ -1,10 +1,10 @@
 // Commands that suspend and rename an account.
 import {html} from '../parts/html.js';
-import {domainOf, inDomain, isOwnAccount} from './account-views.js';
+import {domainOf, isOwnAccount} from './account-views.js';
 import {ask, part} from './api.js';
 import {commandButton, word} from './command.js';
+import {inDomain, isSameAddress} from './input.js';
 import {href, pill} from './layout.js';
-import {withQuery} from './paging.js';
 import {t} from './texts/accounts.js';
 import {t as offboarding} from './texts/offboarding.js';
 
@@ -18,7 +18,7 @@ export const withTypedConfirmation = (/** @type {string} */ expected, /** @type 
   ...command,
   isDanger: true,
   fields: [...command.fields ?? [], {name: 'again', label: t('typeToConfirm', expected)}],
-  run: (values) => (values.again.trim() === expected ? command.run(values) : Promise.reject(new Error(t('typeToConfirm', expected)))),
+  run: (values) => (isSameAddress(values.again, expected) ? command.run(values) : Promise.reject(new Error(t('typeToConfirm', expected)))),
 });
 
 /** @returns {Command} */
@@ -47,19 +47,6 @@ export function inactiveView(/** @type {string} */ address, /** @type {Api.Suspe
       run: () => ask(`PUT /v1/accounts/${part(address)}/suspension`, {inbound: 'forward'}),
     })}</p>`;
 }
-
-/**
- * @param {string} address
- * @param {string} by the party whose suspension is lifted; by default the caller
- * @returns {Command}
- */
-export const resumeAccount = (address, by = '') => ({
-  title: t('resumeTitle', address),
-  button: t('resume'),
-  isForOperators: by === 'operator',
-  line: () => `staffetta account resume ${word(address)}${by && ` --by ${by}`}`,
-  run: () => ask(withQuery(`DELETE /v1/accounts/${part(address)}/suspension`, {by})),
-});
 
 /** @returns {Command} */
 export const renameAccount = (/** @type {string} */ address) => ({

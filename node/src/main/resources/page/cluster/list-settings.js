@@ -1,5 +1,7 @@
+import {domainOf} from './account-views.js';
 import {ask, part} from './api.js';
-import {word, words} from './command.js';
+import {word} from './command.js';
+import {addressList} from './input.js';
 import {pill} from './layout.js';
 import {t} from './texts/aliases.js';
 import {t as common} from './texts/common.js';
@@ -10,8 +12,8 @@ const POSTERS = [['anyone', t('anyone')], ['domain', t('domain')], ['members', t
 /** @type {[string, string][]} */
 const NO_YES = [['no', common('no')], ['yes', common('yes')]];
 
-const entered = (/** @type {Record<string, string>} */ {post, senders, listId, name, rewriteFrom}) =>
-  ({post, senders: post === 'anyone' ? [] : words(senders), listId: listId === 'yes', name, rewriteFrom: rewriteFrom === 'yes'});
+const entered = (/** @type {string} */ address, /** @type {Record<string, string>} */ {post, senders, listId, name, rewriteFrom}) =>
+  ({post, senders: post === 'anyone' ? [] : addressList(senders, domainOf(address)), listId: listId === 'yes', name, rewriteFrom: rewriteFrom === 'yes'});
 
 /**
  * Makes an alias a distribution list, or changes its settings.
@@ -31,11 +33,11 @@ export const listSettings = (/** @type {Api.AliasBody} */ {address, list}) => ({
       hint: t('rewriteFromHint')},
   ],
   line: (values) => {
-    const {post, senders, listId, name, rewriteFrom} = entered(values);
+    const {post, senders, listId, name, rewriteFrom} = entered(address, values);
     return `staffetta alias set ${word(address)} --post ${post} --sender ${word(senders.join(','))} --name ${word(name)}`
       + ` --${listId ? '' : 'no-'}list-id --${rewriteFrom ? '' : 'no-'}rewrite-from`;
   },
-  run: (values) => ask(`PATCH /v1/aliases/${part(address)}/list`, entered(values)),
+  run: (values) => ask(`PATCH /v1/aliases/${part(address)}/list`, entered(address, values)),
 });
 
 /** Marks a distribution list among the aliases. */

@@ -5,6 +5,7 @@ import {backupView, loadBackup} from './backup.js';
 import {commandButton, word} from './command.js';
 import {localTime, period} from './format.js';
 import {isMissing, stateText, troubles} from './health.js';
+import {holdsView, loadHolds} from './hold-notices.js';
 import {cardView, factsView, pageHead, pill} from './layout.js';
 import {CONFIRM_CLOCK, INVITE_NODE, VERIFY_STORE, splitStore} from './maintenance.js';
 import {plainTable} from './table.js';
@@ -44,6 +45,7 @@ const reload = {
 };
 
 export async function loadNodes() {
+  loadHolds();
   await Promise.all([loadBackup(), loadUpgrade()]);
 }
 
@@ -56,6 +58,7 @@ export function nodesView(/** @type {PageState} */ {status}) {
       ${wrong.length ? html`<ul class="troubles">${wrong.map((each) => html`<li>${each}</li>`)}</ul>` : ''}
       ${status.warnings?.length ? html`<ul class="troubles" lang="en">${status.warnings.map((each) => html`<li>${each.text}</li>`)}</ul>` : ''}
       <p class="soft">${queueSentence(status.queue)}</p>
+      ${holdsView()}
       ${backupView()}
     </section>
     ${upgradeView()}

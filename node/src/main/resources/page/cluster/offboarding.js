@@ -2,10 +2,11 @@
 import {html} from '../parts/html.js';
 import {state} from '../parts/state.js';
 import {linesView, notifyFailure, scrollingView, showReport} from './account-report.js';
-import {domainOf, inDomain, isOwnAccount} from './account-views.js';
+import {domainOf, isOwnAccount} from './account-views.js';
 import {ask, part} from './api.js';
 import {beginCommand, commandButton, word} from './command.js';
 import {localTime} from './format.js';
+import {inDomain} from './input.js';
 import {cardView, factsView, href, pill} from './layout.js';
 import {withTypedConfirmation} from './lifecycle.js';
 import {t as accounts} from './texts/accounts.js';

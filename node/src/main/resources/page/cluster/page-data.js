@@ -14,12 +14,15 @@ import {ask, askPage} from './api.js';
  * @property {Api.BackupOverview | null} backupStatus
  * @property {Api.RoomResponse} calendar
  * @property {Api.ShippingStatus} continuousBackup
+ * @property {Api.SettingDefinition[]} definitions
  * @property {Api.DnsStatusBody[]} dnsStatuses
  * @property {Api.DomainSettingsBody} domain
  * @property {Api.DomainSettingsBody} domainLimits
  * @property {Api.EncryptionStatus} encryption
  * @property {string | undefined} firstAccount
  * @property {Api.ForwardBody[]} forwards
+ * @property {import('./handover.js').Handover | null} handover
+ * @property {Api.HoldInfo[]} heldSenders
  * @property {Api.JobList} jobList
  * @property {Api.DkimKeyBody[]} keys
  * @property {Api.TraceEvent | undefined} lastEvent
@@ -33,6 +36,7 @@ import {ask, askPage} from './api.js';
  * @property {Api.AccountMatches & {offset: number}} matches
  * @property {import('./account-aliases.js').Memberships} memberships
  * @property {Api.HandoverReport} offboarding
+ * @property {Api.QueueMessagePage} outbound
  * @property {Api.AbuseOverrideBody} override
  * @property {Api.PlanBody[]} plans
  * @property {Api.PoolAccount[]} poolAccounts

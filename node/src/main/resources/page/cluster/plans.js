@@ -5,6 +5,7 @@ import {commandButton, word} from './command.js';
 import {backLink, cardView, emptyView, factsView, href, loadingView, pageHead, pill, route} from './layout.js';
 import {loadPage, pageData} from './page-data.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
+import {changedSettings, fetchDefinitions, rejectWithLabels, settingField, settingLabel, valueText} from './settings.js';
 import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/usage.js';
@@ -16,8 +17,7 @@ const LIMITS = /** @type {const} */ ([
   'account-recipients-per-hour', 'account-recipients-per-day', 'undelete-retention',
 ]);
 
-/** @type {Record<string, string>} */
-const HINTS = {'max-storage': t('sizeHint'), 'undelete-retention': t('durationHint')};
+const limitDefinitions = () => LIMITS.flatMap((name) => pageData().definitions.filter((each) => each.name === name));
 
 /** @returns {Api.PlanBody[]} */
 const plans = () => pageData().plans ?? [];
@@ -25,18 +25,18 @@ const plans = () => pageData().plans ?? [];
 /** The plans, or the domains of the plan that the URL names. */
 export const loadPlans = () => route().subject
   ? loadList('plan-domains', withQuery('GET /v1/domains', {plan: route().subject, search: filter('plan-domains')}))
-  : loadPage({plans: 'GET /v1/plans'});
+  : loadPage({plans: 'GET /v1/plans', definitions: fetchDefinitions()});
 
 export function plansView() {
   if (route().subject) {
     return domainsView(route().subject);
   }
   const cards = plans().length ? html`<div class="plans">${plans().map(planView)}</div>` : emptyView(t('noPlans'));
-  return html`${pageHead(t('plans'), commandButton(edit(), 'first'))}${pageData().plans ? cards : loadingView()}`;
+  return html`${pageHead(t('plans'), pageData().plans ? commandButton(edit(), 'first') : '')}${pageData().plans ? cards : loadingView()}`;
 }
 
 export const loadPlanCard = (/** @type {string} */ domain) =>
-  loadPage({domainLimits: `GET /v1/domains/${part(domain)}/settings`, ...(state.caller.operator && {plans: 'GET /v1/plans'})});
+  loadPage({domainLimits: `GET /v1/domains/${part(domain)}/settings`, definitions: fetchDefinitions(), ...(state.caller.operator && {plans: 'GET /v1/plans'})});
 
 /** A domain's plan, and the limits that apply to it. */
 export function planCard(/** @type {string} */ domain) {
@@ -54,7 +54,8 @@ const planView = (/** @type {Api.PlanBody} */ plan) => cardView(
   html`<p><a href=${href('plans', plan.name)}>${t('domainCount', plan.domains)}</a></p>`);
 
 function limitsView(/** @type {Record<string, string>} */ limits, /** @type {Record<string, string>} */ overrides) {
-  const facts = LIMITS.filter((name) => name in limits).map((name) => [t(name), html`${limits[name]} ${name in overrides ? pill(t('override')) : ''}`]);
+  const facts = limitDefinitions().filter(({name}) => name in limits)
+    .map((each) => [settingLabel(each.name), html`${valueText(each, limits[each.name])} ${each.name in overrides ? pill(t('override')) : ''}`]);
   return facts.length ? factsView(facts) : html`<p class="soft">${t('noLimits')}</p>`;
 }
 
@@ -69,8 +70,9 @@ const domainsView = (/** @type {string} */ plan) => html`
  * @returns {Command}
  */
 function edit(plan) {
+  const definitions = limitDefinitions();
   const nameOf = (/** @type {Record<string, string>} */ values) => plan?.name ?? values.name.trim();
-  const changes = (/** @type {Record<string, string>} */ values) => LIMITS.filter((name) => values[name] !== (plan?.limits[name] ?? '')).map((name) => [name, values[name]]);
+  const changes = (/** @type {Record<string, string>} */ values) => changedSettings(definitions, plan?.limits ?? {}, values).map(({name, value}) => [name, value]);
   return {
     title: plan ? t('planNamed', plan.name) : t('addPlan'),
     button: plan ? common('edit') : t('addPlan'),
@@ -78,12 +80,12 @@ function edit(plan) {
     text: t('planText'),
     fields: [
       ...(plan ? [] : [{name: 'name', label: common('name'), hint: t('nameHint')}]),
-      ...LIMITS.map((name) => ({name, label: t(name), hint: HINTS[name], value: plan?.limits[name], isOptional: true})),
+      ...definitions.map((each) => settingField(each, plan?.limits[each.name] ?? '')),
     ],
     line: (values) => ['staffetta plan set', word(nameOf(values) || 'PLAN'), ...changes(values).map((change) => word(change.join('=')))].join(' '),
     run: (values) => !plan && plans().some(({name}) => name === nameOf(values))
       ? Promise.reject(new Error(t('planExists')))
-      : ask(`PATCH /v1/plans/${part(nameOf(values))}`, {limits: Object.fromEntries(changes(values))}),
+      : ask(`PATCH /v1/plans/${part(nameOf(values))}`, {limits: Object.fromEntries(changes(values))}).catch(rejectWithLabels),
   };
 }
 

@@ -1,18 +1,23 @@
 import {html} from '../parts/html.js';
 import {state} from '../parts/state.js';
 import {part, untilDone} from './api.js';
-import {commandButton, selected, word} from './command.js';
+import {commandButton, onlyDomain, selected, word} from './command.js';
 import {number, period} from './format.js';
+import {inDomain} from './input.js';
 import {backLink, href, pageHead} from './layout.js';
-import {allowedChanges, messagesView, queueCommandLine} from './messages.js';
+import {allowedChanges, loadHoldsOf, messagesView, queueCommandLine} from './messages.js';
 import {list, loadList, pagerView, withQuery} from './paging.js';
 import {plainTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/queue.js';
 
-export const loadQueue = () => loadList('queue', withQuery('GET /v1/queue', {domain: selected()}), 'messages');
+export async function loadQueue() {
+  await loadList('queue', withQuery('GET /v1/queue', {domain: selected()}), 'messages');
+  loadHoldsOf(list('queue').items ?? []);
+}
 
-const said = (/** @type {{changed: number, busy: number}} */ {changed, busy}) => `${t('changed', changed)} ${busy ? t('busy', busy) : ''}`;
+const said = (/** @type {Awaited<ReturnType<typeof untilDone>>} */ {changed, busy, held, silent}) =>
+  [t('changed', changed), busy && t('busy', busy), held && t('stillHeld', held), silent && t('incomplete')].filter(Boolean).join(' ');
 
 const flush = {
   title: t('flush'),
@@ -36,8 +41,8 @@ const changeAll = (/** @type {string} */ domain) => ({
     {name: 'action', label: t('action'), options: allowedChanges().map((each) => [each, t(each)])},
   ],
   body: ({action}) => html`<p class="soft">${t.or(`${action}Text`)}</p>`,
-  line: ({action, submitter}) => queueCommandLine(action, domain ? `--domain ${word(domain)}` : `--submitter ${word(submitter || 'ADDRESS')}`),
-  run: async ({action, submitter}) => said(await untilDone(withQuery(`POST /v1/queue/${part(action)}`, {domain, submitter}))),
+  line: ({action, submitter}) => queueCommandLine(action, domain ? `--domain ${word(domain)}` : `--submitter ${word(inDomain(submitter, onlyDomain()) || 'ADDRESS')}`),
+  run: async ({action, submitter}) => said(await untilDone(withQuery(`POST /v1/queue/${part(action)}`, {domain, submitter: inDomain(submitter, onlyDomain())}))),
 });
 
 /** Mail that waits for other servers. */

@@ -1,9 +1,9 @@
-import {bytes} from '../parts/amounts.js';
 import {html} from '../parts/html.js';
 import {state} from '../parts/state.js';
 import {ask, part} from './api.js';
 import {word} from './command.js';
 import {period} from './format.js';
+import {inDomain, sizeField} from './input.js';
 import {factsView} from './layout.js';
 import {askRarely} from './page-data.js';
 import {t as common} from './texts/common.js';
@@ -12,9 +12,11 @@ import {language} from './translation.js';
 
 /** @typedef {{definitions: Api.SettingDefinition[], values: Record<string, string>, planLimits?: Record<string, string>}} Settings */
 
+export const fetchDefinitions = () => askRarely('GET /v1/domain-settings', Infinity);
+
 /** @returns {Promise<Settings>} */
 export async function loadSettings(/** @type {string} */ domain) {
-  const [definitions, {settings, planLimits}] = await Promise.all([askRarely('GET /v1/domain-settings', Infinity), ask(`GET /v1/domains/${part(domain)}/settings`)]);
+  const [definitions, {settings, planLimits}] = await Promise.all([fetchDefinitions(), ask(`GET /v1/domains/${part(domain)}/settings`)]);
   return {definitions, values: settings, planLimits};
 }
 
@@ -26,8 +28,7 @@ export const settingLabel = (/** @type {string} */ name) => t.or(name);
  */
 export function editSettings(/** @type {string} */ domain, /** @type {Settings} */ {definitions, values}, command = 'set', secretOption = '--password-stdin') {
   const editable = definitions.filter((each) => state.caller.operator || !each.operatorOnly);
-  const changes = (/** @type {Record<string, string>} */ entered) =>
-    editable.map((each) => ({...each, value: fromField(each, entered[each.name])})).filter(({name, value}) => value !== (values[name] ?? ''));
+  const changes = (/** @type {Record<string, string>} */ entered) => changedSettings(editable, values, entered, domain);
   return {
     title: t('title', domain),
     button: common('edit'),
@@ -37,7 +38,7 @@ export function editSettings(/** @type {string} */ domain, /** @type {Settings} 
     fields: editable.map((each) => settingField(each, values[each.name] ?? '')),
     line: (entered) => `staffetta domain ${command} ${word(domain)} ${changes(entered).map(({name, type, value}) => (type === 'secret' && value ? secretOption : word(`${name}=${value}`))).join(' ')}`,
     run: (entered) => ask(`PATCH /v1/domains/${part(domain)}/settings`, {settings: Object.fromEntries(changes(entered).map(({name, value}) => [name, value]))})
-      .catch((failure) => Promise.reject(new Error(withLabels(failure.message)))),
+      .catch(rejectWithLabels),
   };
 }
 
@@ -48,11 +49,27 @@ export const valuesView = (/** @type {Settings} */ {definitions, values, planLim
 }));
 
 /** The server's messages name settings by their keys. */
-const withLabels = (/** @type {string} */ message) => message.replace(/\b[a-z]+(?:-[a-z]+)+\b/g, (key) => (settingLabel(key) === key ? key : `“${settingLabel(key)}”`));
+export const rejectWithLabels = (/** @type {Error} */ {message}) =>
+  Promise.reject(new Error(message.replace(/\b[a-z]+(?:-[a-z]+)+\b/g, (key) => (settingLabel(key) === key ? key : `“${settingLabel(key)}”`))));
 
 const isInDays = (/** @type {Api.SettingDefinition} */ {name, type}) => type === 'duration' && name !== 'oidc-recheck';
 
-const fromField = (/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ text) => (isInDays(definition) ? text.trim().replace(/^\d+$/, '$&d') : text);
+const toField = (/** @type {Api.SettingDefinition} */ definition, value = '') =>
+  (isInDays(definition) ? value.replace(/d$/, '') : definition.type === 'size' ? sizeField(value) : value);
+
+function fromField(/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ text, /** @type {string} */ domain) {
+  return isInDays(definition) ? text.trim().replace(/^\d+$/, '$&d') : definition.name === 'archive-account' ? inDomain(text, domain) : text;
+}
+
+/**
+ * The settings whose fields were changed, with their new values.
+ * @param {Api.SettingDefinition[]} definitions
+ * @param {Record<string, string>} values
+ * @param {Record<string, string>} entered
+ */
+export const changedSettings = (definitions, values, entered, domain = '') => definitions
+  .filter((each) => entered[each.name] !== toField(each, values[each.name]))
+  .map((each) => ({...each, value: fromField(each, entered[each.name], domain)}));
 
 const choiceLabel = (/** @type {string} */ choice) => (choice ? t.or(`choice.${choice}`, choice) : common('default'));
 
@@ -68,25 +85,25 @@ function defaultText(/** @type {Api.SettingDefinition} */ definition) {
   return defaultValue ? valueText(definition, defaultValue) : t.or(`${name}.default`, common('none'));
 }
 
-function valueText(/** @type {Api.SettingDefinition} */ {type, choices}, /** @type {string} */ value) {
+export function valueText(/** @type {Api.SettingDefinition} */ {type, choices}, /** @type {string} */ value) {
   if (type === 'duration') {
     return value.endsWith('d') ? period(parseInt(value, 10) * 86_400) : choiceLabel(value);
   }
   if (type === 'size') {
-    return /^\d+$/.test(value) ? bytes(Number(value)) : value.replace(/[KMGT]$/, ' $&iB');
+    return sizeField(value);
   }
   return type === 'secret' ? '••••••••' : choices.length ? choiceLabel(value) : value;
 }
 
 /** @returns {import('../parts/dialog.js').Field} */
-function settingField(/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ value) {
+export function settingField(/** @type {Api.SettingDefinition} */ definition, /** @type {string} */ value) {
   const {name, type, choices, description} = definition;
   return {
     name,
     label: settingLabel(name),
     // The server describes its settings in English only.
     hint: [language === 'en' ? description : '', isInDays(definition) ? t('inDays') : '', type === 'size' ? t('sizeHint') : ''].join(' ').trim(),
-    value: isInDays(definition) ? value.replace(/d$/, '') : value,
+    value: toField(definition, value),
     isOptional: true,
     type: type === 'secret' ? 'password' : 'text',
     options: choices.length ? ['', ...choices].map((each) => [each, each ? choiceLabel(each) : `${common('default')} (${defaultText(definition)})`]) : undefined,

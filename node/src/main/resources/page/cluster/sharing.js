@@ -1,8 +1,9 @@
 // The grants of an account: who has access to it, and which accounts it has access to.
 import {html} from '../parts/html.js';
-import {domainOf, inDomain} from './account-views.js';
+import {domainOf} from './account-views.js';
 import {ask, part} from './api.js';
 import {commandButton, word} from './command.js';
+import {inDomain} from './input.js';
 import {cardView, href, pill} from './layout.js';
 import {dataTable} from './table.js';
 import {t} from './texts/account-page.js';

@@ -49,7 +49,7 @@ const compare = (/** @type {string | number} */ a, /** @type {string | number} *
 /** @type {<Row>(name: string, column: Column<Row>) => unknown} */
 function headingView(name, {label, key, value, kind, heading}) {
   if (!key) {
-    return html`<th class=${kind ?? nothing}>${heading}<span class=${heading || kind === 'actions' ? 'unseen' : nothing}>${label}</span></th>`;
+    return html`<th class=${kind ?? nothing}>${heading}<span class=${kind === 'select' || kind === 'actions' ? 'unseen' : nothing}>${label}</span></th>`;
   }
   const current = sortOf(name);
   const sort = () => {

@@ -218,11 +218,15 @@ final class DnsRecordVerifier {
     if (records.isEmpty()) {
       return DnsRecordVerdict.missing();
     }
-    DnsRecordVerdict wrong =
-        DnsRecordVerdict.wrong("not all nodes may send: " + firstFailure.get().reason());
-    return records.size() == 1 && !records.get(0).contains(" mx")
-        ? wrong.withReplacement(DnsRecordComparison.allowingMailHosts(records.get(0)))
-        : wrong;
+    String remark = "not all nodes may send: " + firstFailure.get().reason();
+    if (records.size() > 1) {
+      return DnsRecordVerdict.wrong(remark);
+    }
+    return records.get(0).contains(" mx")
+        ? DnsRecordVerdict.wrong(
+            remark + "; 'mx' allows only the A and AAAA addresses of the MX hosts")
+        : DnsRecordVerdict.wrong(remark)
+            .withReplacement(DnsRecordComparison.allowingMailHosts(records.get(0)));
   }
 
   /** Checks that a web host name resolves to a node, by CNAME or by address records. */

@@ -221,6 +221,16 @@ export const t = texts({
     es: 'Ver correo eliminado',
     pt: 'Ver e-mails excluídos',
   },
+  traceSubjects: {
+    en: 'View subjects in the trace',
+    it: 'Visualizza gli oggetti nella traccia',
+    he: 'צפייה בנושאים במעקב',
+    ar: 'عرض المواضيع في التتبع',
+    de: 'Betreffzeilen in der Nachverfolgung ansehen',
+    fr: 'Voir les objets dans le suivi',
+    es: 'Ver los asuntos en el seguimiento',
+    pt: 'Ver os assuntos no rastreamento',
+  },
   purge: {
     en: 'Erase deleted mail',
     it: 'Cancella posta eliminata',

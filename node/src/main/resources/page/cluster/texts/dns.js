@@ -482,6 +482,16 @@ export const t = texts({
     es: 'Este valor está publicado. Solo funciona cuando el registro MX apunte aquí.',
     pt: 'Este valor está publicado. Só funciona quando o registro MX apontar para cá.',
   },
+  spfNeedsAddresses: {
+    en: 'This value is published, but it allows only the addresses of the MX hosts. Check their A and AAAA records.',
+    it: 'Il valore è pubblicato, ma autorizza solo gli indirizzi degli host MX. Controlla i loro record A e AAAA.',
+    he: 'הערך פורסם, אך הוא מתיר רק את הכתובות של שרתי ה־MX. יש לבדוק את רשומות A ו־AAAA שלהם.',
+    ar: 'القيمة منشورة، لكنها لا تسمح إلا بعناوين مضيفي MX. تحقق من سجلات A وAAAA الخاصة بهم.',
+    de: 'Der Wert ist veröffentlicht, erlaubt aber nur die Adressen der MX-Hosts. Deren A- und AAAA-Einträge prüfen.',
+    fr: 'Cette valeur est publiée, mais elle n’autorise que les adresses des hôtes MX. Vérifiez leurs enregistrements A et AAAA.',
+    es: 'El valor está publicado, pero solo autoriza las direcciones de los hosts MX. Revisa sus registros A y AAAA.',
+    pt: 'O valor está publicado, mas só autoriza os endereços dos hosts MX. Verifique os registros A e AAAA deles.',
+  },
   waiting: {en: 'waiting', it: 'in attesa', he: 'ממתין', ar: 'في الانتظار', de: 'wartet', fr: 'en attente', es: 'en espera', pt: 'em espera'},
   hostedElsewhere: {
     en: 'This domain’s mail still goes to another provider. For now, publish only DKIM.',

@@ -311,6 +311,16 @@ export const t = texts({
     es: 'Un dominio puede mostrar los miembros de las listas invitadas',
     pt: 'Um domínio pode mostrar os membros das listas convidadas',
   },
+  'feature.removed-account-list': {
+    en: 'The console lists a domain’s removed accounts',
+    it: 'La console elenca gli account rimossi di un dominio',
+    he: 'המסוף מציג את החשבונות שהוסרו מדומיין',
+    ar: 'تعرض وحدة التحكم الحسابات المُزالة من النطاق',
+    de: 'Die Konsole listet die entfernten Konten einer Domain auf',
+    fr: 'La console liste les comptes supprimés d’un domaine',
+    es: 'La consola muestra las cuentas eliminadas de un dominio',
+    pt: 'O console lista as contas removidas de um domínio',
+  },
   'feature.languages': {
     en: 'The server writes its mail in the language of the user or domain',
     it: 'Il server scrive i suoi messaggi nella lingua dell’utente o del dominio',

@@ -91,6 +91,16 @@ class DomainConsolePageTest {
     assertThat(browser.all(".records .pill")).map(WebElement::getText).containsOnly("verified");
     assertThat(dnsState(tenant)).isEqualTo("ok");
 
+    NODE.dns().remove("mail.example.com", "A").add("mail.example.com", "A", "192.0.2.7");
+    try {
+      browser.click("button", "Check again");
+      browser.see(".records p", "Check their A and AAAA records");
+    } finally {
+      NODE.dns().remove("mail.example.com", "A").add("mail.example.com", "A", "127.0.0.1");
+    }
+    browser.click("button", "Check again");
+    browser.see("main", "2 of 3 done");
+
     receive("boss@new.example", "Subject: Test\n\nHello\n");
     browser.see("h2", "This domain is ready");
     CONSOLE.go("domains/new.example/dns");
@@ -215,7 +225,7 @@ class DomainConsolePageTest {
     CONSOLE.logInToNewDomain("slow.example", "boss");
     NODE.enqueue("boss@slow.example", "one@slow.example");
     CONSOLE.go("trace/one@slow.example");
-    browser.click("summary", TenantNodeFixture.DEFERRED);
+    browser.see("summary", TenantNodeFixture.DEFERRED);
     browser.see(".attempts", "later");
     CONSOLE.inspect("trace");
     CONSOLE.go("tokens");

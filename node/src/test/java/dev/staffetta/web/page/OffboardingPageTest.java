@@ -77,7 +77,8 @@ class OffboardingPageTest {
     browser.see("dialog p", "All of this has been done.");
     CONSOLE.inspect("leaver-report");
     CONSOLE.confirm();
-    browser.see(".suspensions", "Its forward and its auto-reply still work.");
+    browser.see(
+        ".suspensions", "New mail is forwarded to sara@leave.example. Its auto-reply is on.");
     browser.see(".offboarding", "sara@leave.example");
     CONSOLE.inspect("leaver-overview");
 
@@ -90,6 +91,54 @@ class OffboardingPageTest {
             name ->
                 tenant.ok("GET /v1/aliases/" + name + "@leave.example").at("/targets/0").asText())
         .containsOnly("sara@leave.example");
+
+    browser.click("main button", "Restore account");
+    browser.see("dialog button", "ben@leave.example");
+    CONSOLE.inspect("leaver-removed");
+    browser.click("dialog button", "ben@leave.example");
+    browser.click("dialog label", "now an alias of sara@leave.example");
+    CONSOLE.inspect("leaver-restore");
+    browser.click("dialog .ends .first");
+    assertThat(browser.see("dialog ul").getText())
+        .contains("the recovery address")
+        .doesNotContain("any the");
+    CONSOLE.inspect("leaver-restored");
+    CONSOLE.confirm();
+  }
+
+  @Test
+  void resumingALeaverEndsWhatTheOffboardingHasSetUp() throws Exception {
+    ApiClient tenant =
+        CONSOLE.logInToNewDomain("back.example", "boss", "ben", "eva", "tom", "sara");
+    for (String name : List.of("ben", "eva")) {
+      String path = "/v1/accounts/" + name + "@back.example/offboarding";
+      tenant.ok("PUT " + path, "{'successor':'sara@back.example','replyText':'Gone'}");
+      browser.waitUntil(
+          "the handover", () -> tenant.ok("GET " + path).get("state").asText().equals("done"));
+    }
+    tenant.ok("PUT /v1/accounts/tom@back.example/offboarding", "{}");
+    CONSOLE.go("accounts/tom@back.example");
+    browser.see(".suspensions", "not forwarded, and stays in its mailbox. Nobody can open");
+
+    CONSOLE.go("accounts/ben@back.example");
+    browser.click(".suspensions button", "Resume");
+    browser.see("dialog label", "End the access of sara@back.example");
+    CONSOLE.inspect("leaver-resume");
+    CONSOLE.confirm();
+    CONSOLE.go("accounts");
+    browser.click("input[aria-label='Select eva@back.example']");
+    browser.click(".bulk button", "Resume");
+    CONSOLE.confirm();
+
+    assertThat(tenant.ok("GET /v1/forwards")).isEmpty();
+    assertThat(tenant.ok("GET /v1/accounts/sara@back.example/shares").get("received")).isEmpty();
+    assertThat(List.of("ben", "eva"))
+        .noneMatch(
+            name ->
+                tenant
+                    .ok("GET /v1/accounts/" + name + "@back.example/vacation")
+                    .get("enabled")
+                    .asBoolean());
   }
 
   @Test

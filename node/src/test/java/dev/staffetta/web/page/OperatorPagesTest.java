@@ -31,17 +31,22 @@ class OperatorPagesTest {
     browser.click("button", "Add plan");
     CONSOLE.fill("name", "basic");
     CONSOLE.fill("max-accounts", "2");
-    CONSOLE.fill("max-storage", "5G");
+    CONSOLE.fill("max-storage", "50");
+    CONSOLE.fill("undelete-retention", "30");
+    browser.click("dialog .ends .first");
+    browser.see("dialog .trouble", "needs a unit, as in 50 MB or 50 GB");
+    CONSOLE.fill("max-storage", "5 GB");
     CONSOLE.inspect("plan-dialog");
     CONSOLE.confirm();
-    browser.see(".plan dd", "5G");
+    browser.see(".plan dd", "5 GB");
+    browser.see(".plan dd", "30 days");
     CONSOLE.inspect("plans");
 
     CONSOLE.go("domains/the-bakery.example/usage");
     browser.click("button", "Change plan");
     CONSOLE.select("plan", "basic");
     CONSOLE.confirm();
-    browser.see(".plan dd", "5G");
+    browser.see(".plan dd", "5 GB");
     CONSOLE.go("plans/basic");
     browser.see("td", "the-bakery.example");
 
