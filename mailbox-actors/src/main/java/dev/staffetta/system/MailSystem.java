@@ -408,6 +408,11 @@ public final class MailSystem implements AutoCloseable {
     return wiring.storage.textIndex.eraseDeleted(pass);
   }
 
+  /** Removes the subjects from this node's trace, which may have those of purged mail. */
+  public CompletionStage<Void> eraseTracedSubjects() {
+    return wiring.delivery.deliveryLog.eraseSubjects();
+  }
+
   public Erasures erasures() {
     return wiring.erasures;
   }

@@ -2,6 +2,7 @@ package dev.staffetta.trace;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.DeliverySettings;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.ports.DeliveryLog;
@@ -135,6 +136,21 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
     var unused =
         MoreExecutors.shutdownAndAwaitTermination(
             writer, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Removes the subjects of all events recorded before the call. New events are not held up. */
+  public CompletionStage<Void> eraseSubjects() {
+    return CompletableFuture.runAsync(this::flush, writer)
+        .thenCompose(
+            flushed ->
+                Stages.each(
+                    List.of(deliveries.files(), refusals.files()),
+                    files ->
+                        Stages.each(
+                            files.segments(),
+                            segment ->
+                                CompletableFuture.runAsync(
+                                    () -> files.eraseSubjects(segment), writer))));
   }
 
   /** Searches all events recorded before the call. Fails if too many searches are queued. */

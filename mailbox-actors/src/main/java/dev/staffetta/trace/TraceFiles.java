@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -121,6 +123,37 @@ final class TraceFiles {
         currentTerms.clear();
       }
       deleteOldest();
+    }
+  }
+
+  List<Long> segments() {
+    return List.copyOf(segmentSizes.keySet());
+  }
+
+  /** Rewrites a segment without its subjects and its damaged lines, on the thread that appends. */
+  void eraseSubjects(long segment) {
+    try {
+      String before = read(segment);
+      String after =
+          before
+              .lines()
+              .flatMap(line -> TraceLines.parse(line, node).stream())
+              .map(
+                  entry ->
+                      new MailTrace.Entry(
+                          entry.timeMicros(),
+                          node,
+                          entry.event().withHeader(entry.event().author(), "")))
+              .map(TraceLines::format)
+              .collect(Collectors.joining());
+      if (!after.equals(before)) {
+        Path file = file(segment, SEGMENT_SUFFIX);
+        long oldSize = Files.size(file);
+        root.write(file, directory.resolve("new"), after.getBytes(StandardCharsets.UTF_8), true);
+        segmentSizes.merge(segment, Files.size(file) - oldSize, Long::sum);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

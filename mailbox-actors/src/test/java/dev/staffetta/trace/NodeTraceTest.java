@@ -146,6 +146,21 @@ class NodeTraceTest {
   }
 
   @Test
+  void erasingTheSubjectsKeepsTheEntriesAndLaterSubjects() throws IOException {
+    try (NodeTrace trace = open()) {
+      trace.record(event(Outcome.DELIVERED, "192.0.2.1", "a@example.com").withHeader("", "old"));
+      trace.record(event(Outcome.REJECTED, "192.0.2.1", "b@example.com").withHeader("", "old"));
+      trace.eraseSubjects().toCompletableFuture().join();
+      trace.record(event(Outcome.DELIVERED, "192.0.2.1", "c@example.com").withHeader("", "new"));
+
+      MailTrace.Query all = new MailTrace.Query("", "", "", "", List.of(), 0, Long.MAX_VALUE, 9);
+      assertThat(trace.search(all).toCompletableFuture().join().entries())
+          .extracting(entry -> entry.event().subject())
+          .containsExactly("new", "", "");
+    }
+  }
+
+  @Test
   void aSendersTextCannotAddAnEntryOrAField() throws IOException {
     try (NodeTrace trace = open()) {
       trace.record(

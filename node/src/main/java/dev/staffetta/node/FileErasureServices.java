@@ -4,6 +4,7 @@ import dev.staffetta.admin.cluster.StatusWarning;
 import dev.staffetta.admin.cluster.StatusWarnings;
 import dev.staffetta.admin.endpoint.AdminServices;
 import dev.staffetta.admin.reclaim.NodeReclaimer;
+import dev.staffetta.async.Stages;
 import dev.staffetta.config.Settings;
 import dev.staffetta.sharding.Feature;
 import dev.staffetta.sharding.RollingUpgradeGate;
@@ -59,12 +60,18 @@ final class FileErasureServices {
             workload.deletion().map(NodeReclaimer.Services::contents),
             settings.store().contents().grace(),
             primary.map(MailSystem::histories).orElse(Histories.NONE),
-            pass ->
-                workload
-                    .mail()
-                    .map(mail -> mail.eraseDeletedFromIndex(pass))
-                    .orElseGet(
-                        () -> CompletableFuture.runAsync(() -> erase(files, traceAge), blocking)),
+            (pass, isRequested) -> {
+              // Otherwise the trace expires in time, and its subjects stay searchable until then.
+              boolean erasesSubjects = isRequested || traceAge.compareTo(within) >= 0;
+              Duration kept = erasesSubjects ? Duration.ZERO : traceAge;
+              return workload
+                  .mail()
+                  .map(
+                      mail ->
+                          (erasesSubjects ? mail.eraseTracedSubjects() : Stages.done())
+                              .thenCompose(done -> mail.eraseDeletedFromIndex(pass)))
+                  .orElseGet(() -> CompletableFuture.runAsync(() -> erase(files, kept), blocking));
+            },
             nodes);
     return FileErasure.start(
         store,

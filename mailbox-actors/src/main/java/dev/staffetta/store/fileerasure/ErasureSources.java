@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -15,8 +14,7 @@ import java.util.function.Supplier;
  * @param isOpen whether all nodes run a release that has erasure, and none can roll back
  * @param contents empty if this site does not delete contents by itself
  * @param grace how long unreferenced contents stay
- * @param eraseIndex removes from the search index what the replicas no longer have. Given the
- *     number of a pass that has failed, it resumes that
+ * @param eraseIndex removes from the node's derived files what the replicas no longer have
  * @param nodes the names of all nodes that are not removed, whether they are up or not
  */
 public record ErasureSources(
@@ -25,5 +23,16 @@ public record ErasureSources(
     Optional<UnreferencedContents> contents,
     Duration grace,
     Histories histories,
-    LongFunction<CompletionStage<Void>> eraseIndex,
-    Supplier<CompletionStage<List<String>>> nodes) {}
+    IndexPass eraseIndex,
+    Supplier<CompletionStage<List<String>>> nodes) {
+
+  /** One pass over the search index. */
+  @FunctionalInterface
+  public interface IndexPass {
+    /**
+     * @param number that of a pass that has failed resumes it
+     * @param isRequested whether an operator's request waits for it
+     */
+    CompletionStage<Void> run(long number, boolean isRequested);
+  }
+}

@@ -6,9 +6,7 @@ import dev.staffetta.store.proto.NodeErasure;
 import dev.staffetta.store.replica.ErasureWait;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 
 /**
  * Schedules the passes over this node's search index. Not thread-safe.
@@ -18,7 +16,7 @@ import java.util.function.LongFunction;
  */
 final class IndexEraser {
   private final ErasureSchedule schedule;
-  private final LongFunction<CompletionStage<Void>> erase;
+  private final ErasureSources.IndexPass erase;
   private final BooleanSupplier isPaused;
   private final Backoff backoff = new Backoff();
   private final FailureTimer failures = new FailureTimer("the search index");
@@ -41,10 +39,7 @@ final class IndexEraser {
 
   private record Pass(long began, long purgedBefore) {}
 
-  IndexEraser(
-      ErasureSchedule schedule,
-      LongFunction<CompletionStage<Void>> erase,
-      BooleanSupplier isPaused) {
+  IndexEraser(ErasureSchedule schedule, ErasureSources.IndexPass erase, BooleanSupplier isPaused) {
     this.schedule = schedule;
     this.erase = erase;
     this.isPaused = isPaused;
@@ -64,7 +59,9 @@ final class IndexEraser {
       } else if (!backoff.isDue()) {
         return lastFailure;
       }
-      attempt = Optional.of(erase.apply(pass.orElseThrow().began()).toCompletableFuture());
+      boolean isRequested = report.getIndexErasedBefore() < report.getRequest();
+      attempt =
+          Optional.of(erase.run(pass.orElseThrow().began(), isRequested).toCompletableFuture());
     }
     return Optional.of(ErasureWait.working("rebuilding parts of the search index"));
   }

@@ -16,6 +16,7 @@ class IndexEraserTest {
   private static final long START = day(1000);
 
   private final List<Long> passes = new ArrayList<>();
+  private final List<Boolean> requested = new ArrayList<>();
   private final NodeErasure.Builder report =
       NodeErasure.newBuilder().setIndexErasedBefore(START).setIndexPassBegan(START);
   private final IndexEraser eraser =
@@ -28,6 +29,7 @@ class IndexEraserTest {
     }
 
     assertThat(passes).containsExactly(START + day(21), START + day(42));
+    assertThat(requested).containsOnly(false);
     assertThat(report.getIndexErasedBefore()).isEqualTo(START);
   }
 
@@ -42,6 +44,7 @@ class IndexEraserTest {
     }
 
     assertThat(passes).containsExactly(START + 3);
+    assertThat(requested).containsExactly(true);
   }
 
   @Test
@@ -49,7 +52,8 @@ class IndexEraserTest {
     IndexEraser failingOnce =
         new IndexEraser(
             new ErasureSchedule(Duration.ofDays(30)),
-            pass -> erase(pass).thenRun(() -> assertThat(passes).hasSize(2)),
+            (pass, isRequested) ->
+                erase(pass, isRequested).thenRun(() -> assertThat(passes).hasSize(2)),
             () -> false);
     failingOnce.step(report, new Marks(START + day(15), true, START), START + day(15));
 
@@ -60,7 +64,8 @@ class IndexEraserTest {
     assertThat(report.getIndexErasedBefore()).isEqualTo(START + day(15));
   }
 
-  private CompletableFuture<Void> erase(long pass) {
+  private CompletableFuture<Void> erase(long pass, boolean isRequested) {
+    requested.add(isRequested);
     passes.add(pass);
     return CompletableFuture.completedFuture(null);
   }
