@@ -151,7 +151,7 @@ class QueueCommandsTest {
     node.forgetOutput();
     assertThat(node.run("queue", "cancel", "--submitter", "thief@example.com", "--json")).isZero();
     assertThat(node.out().strip())
-        .isEqualTo("{\"changed\":2,\"busy\":1,\"next\":null,\"silent\":0}");
+        .isEqualTo("{\"changed\":2,\"busy\":1,\"held\":0,\"next\":null,\"silent\":0}");
     assertThat(node.run("queue", "cancel", "--submitter", "thief")).isEqualTo(1);
     assertThat(node.err()).contains("'thief' is not an address");
   }

@@ -210,19 +210,21 @@ public final class TraceRoutes implements Routes {
         followsForwards
             ? service(QueueAdmin.class).trace(query.message()).thenApply(QueueAdmin.Page::messages)
             : CompletableFuture.completedStage(List.of());
-    return service(Recalls.class)
-        .recalledAmong(deliveries)
-        .thenCombine(
-            queued,
-            (recalled, outbound) ->
-                page.stream()
-                    .map(
-                        each ->
-                            TraceEvent.of(
-                                each.entry(),
-                                recalled.contains(each.stored()),
-                                relayed(caller, each.entry(), outbound)))
-                    .toList());
+    CompletionStage<List<MailTrace.Entry>> takenBack =
+        deliveries.isEmpty()
+            ? CompletableFuture.completedStage(List.of())
+            : service(Recalls.class).recalledAmong(deliveries);
+    return takenBack.thenCombine(
+        queued,
+        (recalled, outbound) ->
+            page.stream()
+                .map(
+                    each ->
+                        TraceEvent.of(
+                            each.entry(),
+                            recalled.contains(each.stored()),
+                            relayed(caller, each.entry(), outbound)))
+                .toList());
   }
 
   /**
