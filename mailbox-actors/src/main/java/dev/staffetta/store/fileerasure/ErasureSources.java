@@ -30,7 +30,8 @@ public record ErasureSources(
   @FunctionalInterface
   public interface IndexPass {
     /**
-     * @param number that of a pass that has failed resumes it
+     * Runs a pass, or resumes the failed one that has this number.
+     *
      * @param isRequested whether an operator's request waits for it
      */
     CompletionStage<Void> run(long number, boolean isRequested);
