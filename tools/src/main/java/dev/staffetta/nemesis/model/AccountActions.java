@@ -228,11 +228,11 @@ final class AccountActions {
       }
       case 1 -> {
         tenant.isFull = true;
-        setting = "'max-storage':'1'";
+        setting = "'max-storage':'1B'";
       }
       default -> {
         tenant.hasFullQuarantine = true;
-        setting = "'quarantine-size':'1'";
+        setting = "'quarantine-size':'1B'";
       }
     }
     world.operator.ok("PATCH " + tenant.path() + "/settings", "{'settings':{" + setting + "}}");
