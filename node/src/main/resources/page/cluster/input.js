@@ -14,7 +14,7 @@ export const addressList = (/** @type {string} */ text, /** @type {string} */ do
 /** Whether two addresses differ at most in case, in whatever script. */
 export const isSameAddress = (/** @type {string} */ a, /** @type {string} */ b) => a.trim().localeCompare(b.trim(), 'en', {sensitivity: 'accent'}) === 0;
 
-/** A size setting for a field. The server writes 5 GB in bytes, and takes a small number only with its unit. */
+/** A size setting for a field. The server writes 5 GB in bytes. */
 export function sizeField(/** @type {string} */ value) {
   if (!/^\d+$/.test(value)) {
     return value.replace(/[KMGT]$/, ' $&iB');

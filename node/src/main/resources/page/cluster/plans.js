@@ -5,7 +5,7 @@ import {commandButton, word} from './command.js';
 import {backLink, cardView, emptyView, factsView, href, loadingView, pageHead, pill, route} from './layout.js';
 import {loadPage, pageData} from './page-data.js';
 import {filter, filterView, list, loadList, pagerView, withQuery} from './paging.js';
-import {changedSettings, fetchDefinitions, rejectWithLabels, settingField, settingLabel, valueText} from './settings.js';
+import {changedSettings, fetchDefinitions, rejectWithLabels, settingField, settingLabel, settingsBody, valueText} from './settings.js';
 import {dataTable} from './table.js';
 import {t as common} from './texts/common.js';
 import {t} from './texts/usage.js';
@@ -72,7 +72,7 @@ const domainsView = (/** @type {string} */ plan) => html`
 function edit(plan) {
   const definitions = limitDefinitions();
   const nameOf = (/** @type {Record<string, string>} */ values) => plan?.name ?? values.name.trim();
-  const changes = (/** @type {Record<string, string>} */ values) => changedSettings(definitions, plan?.limits ?? {}, values).map(({name, value}) => [name, value]);
+  const changes = (/** @type {Record<string, string>} */ values) => changedSettings(definitions, plan?.limits ?? {}, values);
   return {
     title: plan ? t('planNamed', plan.name) : t('addPlan'),
     button: plan ? common('edit') : t('addPlan'),
@@ -82,10 +82,10 @@ function edit(plan) {
       ...(plan ? [] : [{name: 'name', label: common('name'), hint: t('nameHint')}]),
       ...definitions.map((each) => settingField(each, plan?.limits[each.name] ?? '')),
     ],
-    line: (values) => ['staffetta plan set', word(nameOf(values) || 'PLAN'), ...changes(values).map((change) => word(change.join('=')))].join(' '),
-    run: (values) => !plan && plans().some(({name}) => name === nameOf(values))
+    line: (values) => ['staffetta plan set', word(nameOf(values) || 'PLAN'), ...changes(values).map(({name, value}) => word(`${name}=${value}`))].join(' '),
+    run: async (values) => !plan && plans().some(({name}) => name === nameOf(values))
       ? Promise.reject(new Error(t('planExists')))
-      : ask(`PATCH /v1/plans/${part(nameOf(values))}`, {limits: Object.fromEntries(changes(values))}).catch(rejectWithLabels),
+      : ask(`PATCH /v1/plans/${part(nameOf(values))}`, {limits: settingsBody(changes(values))}).catch(rejectWithLabels),
   };
 }
 

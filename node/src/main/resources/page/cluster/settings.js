@@ -37,8 +37,7 @@ export function editSettings(/** @type {string} */ domain, /** @type {Settings} 
     isForOperators: !editable.length,
     fields: editable.map((each) => settingField(each, values[each.name] ?? '')),
     line: (entered) => `staffetta domain ${command} ${word(domain)} ${changes(entered).map(({name, type, value}) => (type === 'secret' && value ? secretOption : word(`${name}=${value}`))).join(' ')}`,
-    run: (entered) => ask(`PATCH /v1/domains/${part(domain)}/settings`, {settings: Object.fromEntries(changes(entered).map(({name, value}) => [name, value]))})
-      .catch(rejectWithLabels),
+    run: async (entered) => ask(`PATCH /v1/domains/${part(domain)}/settings`, {settings: settingsBody(changes(entered))}).catch(rejectWithLabels),
   };
 }
 
@@ -70,6 +69,15 @@ function fromField(/** @type {Api.SettingDefinition} */ definition, /** @type {s
 export const changedSettings = (definitions, values, entered, domain = '') => definitions
   .filter((each) => entered[each.name] !== toField(each, values[each.name]))
   .map((each) => ({...each, value: fromField(each, entered[each.name], domain)}));
+
+/** The changes for a request. The API would take a size without its unit for bytes, which nobody means. */
+export function settingsBody(/** @type {ReturnType<typeof changedSettings>} */ changes) {
+  const bare = changes.find(({type, value}) => type === 'size' && /^[\d\s.,]*[1-9][\d\s.,]*$/.test(value));
+  if (bare) {
+    throw new Error(t('needsUnit', settingLabel(bare.name), bare.value.trim()));
+  }
+  return Object.fromEntries(changes.map(({name, value}) => [name, value]));
+}
 
 const choiceLabel = (/** @type {string} */ choice) => (choice ? t.or(`choice.${choice}`, choice) : common('default'));
 

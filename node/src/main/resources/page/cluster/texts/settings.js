@@ -31,6 +31,16 @@ export const t = texts({
     es: 'En días; 0 lo desactiva.',
     pt: 'Em dias; 0 desativa.',
   },
+  needsUnit: {
+    en: '“{0}” needs a unit, as in {1} MB or {1} GB.',
+    it: '“{0}” richiede un’unità, come {1} MB o {1} GB.',
+    he: 'ל־“{0}” נדרשת יחידה, כמו {1} MB או {1} GB.',
+    ar: 'يحتاج «{0}» إلى وحدة، مثل {1} MB أو {1} GB.',
+    de: '„{0}“ braucht eine Einheit, etwa {1} MB oder {1} GB.',
+    fr: '«\u00a0{0}\u00a0» demande une unité, comme {1} MB ou {1} GB.',
+    es: '«{0}» necesita una unidad, como {1} MB o {1} GB.',
+    pt: '“{0}” precisa de uma unidade, como {1} MB ou {1} GB.',
+  },
   sizeHint: {
     en: 'For example 500M or 20G.',
     it: 'Ad esempio 500M o 20G.',

@@ -3,7 +3,6 @@ package dev.staffetta.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.staffetta.cli.CommandRun;
 import dev.staffetta.cli.Staffetta;
 import dev.staffetta.node.TestNode;
 import java.io.IOException;
@@ -19,26 +18,9 @@ class PlansTest {
   private static final String PASSWORD = "{'password':'" + TestNode.PASSWORD + "'}";
 
   @Test
-  void aSizeWithoutItsUnitOrADomainWithoutADotIsRefused() {
+  void aDomainWithoutADotIsRefused() {
     ApiClient root = NODE.root();
     NODE.tenant("units.example", "ann");
-    assertThat(
-            List.of(
-                root.send("PATCH /v1/plans/units", "{'limits':{'max-storage':'50'}}").body(),
-                root.send(
-                        "PATCH /v1/domains/units.example/settings",
-                        "{'settings':{'quarantine-size':' 50'}}")
-                    .body(),
-                root.send("POST /v1/apply", "{'plans':{'units':{'max-storage':50}}}").body(),
-                root.send(
-                        "POST /v1/apply",
-                        "{'domains':{'units.example':{'accounts':{'ann':{'quota':50}}}}}")
-                    .body(),
-                CommandRun.of(NODE.node(), "account", "quota", "ann@units.example", "50").err()))
-        .allMatch(answer -> answer.contains("needs a unit, as in 50 MB or 50 GB"));
-    root.ok(
-        "PATCH /v1/domains/units.example/settings", "{'settings':{'max-storage':'5000000000'}}");
-
     assertThat(
             List.of(
                 root.send("PUT /v1/domains/acme", "").body(),

@@ -178,7 +178,7 @@ class TeamMailboxTest {
     NODE.tenant("tight.example", "support", "alice", "bob");
     String team = "support@tight.example";
     run("account", "share", team, "alice@tight.example", "--send-as").succeeded();
-    run("account", "quota", team, "1B").succeeded();
+    run("account", "quota", team, "1").succeeded();
     send("alice@tight.example", team, message(team, "waiting"), "bob@tight.example");
     assertThat(messages(team, "Sent")).isEmpty();
 

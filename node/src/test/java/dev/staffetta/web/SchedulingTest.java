@@ -341,7 +341,7 @@ final class SchedulingTest {
     DavClient bob = signingUser(server, "bob@tight.example");
     save(host, "first", ann.user(), bob.user());
     awaitOutgoing(host);
-    run("domain set full.example max-storage=1B");
+    run("domain set full.example max-storage=1");
     await(server.node().directory().setQuota(bob.user(), OptionalLong.of(1)));
     eventually(
         () ->

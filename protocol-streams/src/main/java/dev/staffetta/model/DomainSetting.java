@@ -37,14 +37,6 @@ public record DomainSetting<T>(
                             name, type.syntax(), type.isSecret() ? "" : ", not " + quoted(text))));
   }
 
-  /** As {@link #canonical}, for what an administrator has typed. */
-  public String parseInput(String text) {
-    if (type.equals(SettingType.SIZE)) {
-      SettingType.requireUnit(name, text);
-    }
-    return canonical(text);
-  }
-
   /** Quotes user input for an error message, shortened and on one line. */
   static String quoted(String text) {
     return "'" + text.substring(0, Math.min(text.length(), 80)).replaceAll("\\p{Cc}", "?") + "'";

@@ -138,21 +138,6 @@ public record SettingType<T>(
         word -> word);
   }
 
-  /**
-   * Refuses a small size that somebody has typed without its unit: 50 hardly means 50 bytes. A
-   * large number does mean bytes, since that is how the API shows a size such as 5 GB.
-   *
-   * @param name of the setting, for the message
-   */
-  public static void requireUnit(String name, String size) {
-    String number = size.strip();
-    if (number.matches("(?=.*[1-9])[0-9]{1,6}(\\.[0-9]+)?")) {
-      throw new Refusal(
-          Refusal.Code.CANNOT,
-          "%s needs a unit, as in %s MB or %s GB".formatted(name, number, number));
-    }
-  }
-
   /** Whether values must not be shown. */
   public boolean isSecret() {
     return name.equals("secret");

@@ -97,7 +97,7 @@ public final class DeclarationParser {
             name,
             yaml.value(
                     field(fields, name),
-                    text -> text.isEmpty() ? "" : DomainSettings.named(name).parseInput(text))
+                    text -> text.isEmpty() ? "" : DomainSettings.named(name).canonical(text))
                 .map(At::value)
                 .orElse(""));
       }
@@ -166,7 +166,7 @@ public final class DeclarationParser {
           .ifPresent(
               setting -> {
                 At<String> value =
-                    yaml.value(entry.body(), text -> text.isEmpty() ? "" : setting.parseInput(text))
+                    yaml.value(entry.body(), text -> text.isEmpty() ? "" : setting.canonical(text))
                         .orElse(new At<>(entry.line(), ""));
                 if (settings.put(setting.name(), value) != null) {
                   problems.add(entry.line(), "'" + setting.name() + "' is given twice");
@@ -353,7 +353,6 @@ public final class DeclarationParser {
 
   private static long quota(String text) {
     String size = text.strip();
-    SettingType.requireUnit("'quota'", size);
     return size.equalsIgnoreCase("unlimited") || size.equals("0")
         ? Quotas.UNLIMITED
         : SettingType.SIZE

@@ -182,7 +182,7 @@ public final class DomainSettingsRoutes implements Routes {
               name,
               text.isBlank()
                   ? "(default)"
-                  : setting.type().isSecret() ? DomainSettings.HIDDEN : setting.parseInput(text));
+                  : setting.type().isSecret() ? DomainSettings.HIDDEN : setting.canonical(text));
           if (setting.access() != DomainSetting.Access.DOMAIN_ADMIN) {
             request.requireOperator("change " + name);
           }

@@ -9,7 +9,6 @@ import dev.staffetta.admin.endpoint.Routes;
 import dev.staffetta.domain.listing.DomainCatalog;
 import dev.staffetta.domain.plan.PlanTable;
 import dev.staffetta.domain.plan.Plans;
-import dev.staffetta.model.DomainSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,7 +89,6 @@ public final class PlanRoutes implements Routes {
                 .orElseThrow(() -> new IllegalArgumentException("'limits' is missing")),
             text -> Objects.requireNonNullElse(text, ""));
     Map<String, String> valid = PlanTable.EMPTY.with(name, changes).require(name);
-    valid.keySet().forEach(limit -> DomainSettings.named(limit).parseInput(changes.get(limit)));
     changes.keySet().forEach(limit -> request.audit(limit, valid.getOrDefault(limit, "(default)")));
     return plans.get().set(name, changes);
   }

@@ -12,8 +12,6 @@ import dev.staffetta.cli.client.CommandFailedException;
 import dev.staffetta.cli.terminal.PasswordInput;
 import dev.staffetta.cli.terminal.QuantityFormat;
 import dev.staffetta.cli.terminal.SubcommandUsage;
-import dev.staffetta.model.Refusal;
-import dev.staffetta.model.SettingType;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -306,11 +304,6 @@ public final class AccountCommands implements Runnable {
   }
 
   private long parseSize(String size) {
-    try {
-      SettingType.requireUnit("a quota", size);
-    } catch (Refusal e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-    }
     return QuantityFormat.parseBytes(size)
         .orElseThrow(
             () ->

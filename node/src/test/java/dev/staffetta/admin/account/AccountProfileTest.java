@@ -155,7 +155,7 @@ class AccountProfileTest {
     NODE.tenant("stored.example", "big");
     deliverTo("big@stored.example");
     run("account", "remove", "big@stored.example");
-    run("domain", "set", "stored.example", "max-storage=10B");
+    run("domain", "set", "stored.example", "max-storage=10");
 
     assertThat(CommandRun.of(NODE.node(), "account", "undelete", "big@stored.example").err())
         .contains("max-storage");

@@ -87,7 +87,7 @@ class ArchiveCopyTest {
     script(tenant, "ann@in.example", "discard;");
     script(tenant, "bob@in.example", "redirect \\\"cat@in.example\\\";");
     script(tenant, "archive@in.example", "discard;");
-    run("account", "quota", "archive@in.example", "1B");
+    run("account", "quota", "archive@in.example", "1");
     String body =
         "Grüße\r\n" + "A long line of a message that is spooled to disk.\r\n".repeat(20_000);
 

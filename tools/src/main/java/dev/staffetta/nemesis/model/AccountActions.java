@@ -228,11 +228,11 @@ final class AccountActions {
       }
       case 1 -> {
         tenant.isFull = true;
-        setting = "'max-storage':'1B'";
+        setting = "'max-storage':'1'";
       }
       default -> {
         tenant.hasFullQuarantine = true;
-        setting = "'quarantine-size':'1B'";
+        setting = "'quarantine-size':'1'";
       }
     }
     world.operator.ok("PATCH " + tenant.path() + "/settings", "{'settings':{" + setting + "}}");
