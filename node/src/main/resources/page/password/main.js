@@ -44,7 +44,7 @@ const fieldsView = () => html`
   ${state.needsCode ? codeView() : ''}
   <button class="first" ?disabled=${state.isBusy}>${t('setPassword')}</button>`;
 
-const doneView = () => html`<p role="status">${t('nowLogIn', state.address)}</p><a class="button" href="/">${t('openWebmail')}</a>
+const doneView = () => html`<p role="status">${t(state.needsAppPassword ? 'nowLogInToWebmail' : 'nowLogIn', state.address)}</p><a class="button" href="/">${t('openWebmail')}</a>
   ${state.servers?.length ? html`<h2>${t('mailClient')}</h2>${serversView(state.servers, t)}` : ''}`;
 
 document.title = t('choose');

@@ -56,13 +56,23 @@ final class PasswordLinkRoute extends JmapRoute {
     return token.startsWith(PasswordRecovery.PREFIX)
         ? recovery
             .describe(token)
-            .thenApply(
-                reset -> describe(reset.account()).put("needsCode", reset.needsSecondFactor()))
-        : links.accountOf(token).thenApply(PasswordLinkRoute::describe);
+            .thenCompose(
+                reset ->
+                    describe(reset.account())
+                        .thenApply(json -> json.put("needsCode", reset.needsSecondFactor())))
+        : links.accountOf(token).thenCompose(this::describe);
   }
 
-  private static ObjectNode describe(AccountId account) {
-    return JmapJson.object().put("address", account.address());
+  private CompletionStage<ObjectNode> describe(AccountId account) {
+    return context()
+        .access()
+        .secondFactors()
+        .status(account)
+        .thenApply(
+            status ->
+                JmapJson.object()
+                    .put("address", account.address())
+                    .put("needsAppPassword", status.isEnabled()));
   }
 
   private CompletionStage<HttpResponse> redeem(HttpRequest request) {

@@ -121,6 +121,16 @@ export const t = texts({
     es: 'Su contraseña está establecida',
     pt: 'Sua senha foi definida',
   },
+  nowLogInToWebmail: {
+    en: 'Log in to webmail as {0}. A mail app needs an app password, which you create in webmail’s settings.',
+    it: 'Accedi alla webmail come {0}. Un’app di posta richiede una password per app, che crei nelle impostazioni della webmail.',
+    he: 'אפשר להתחבר בדפדפן בתור {0}. לאפליקציית דואר נדרשת סיסמת אפליקציה, שאותה יוצרים בהגדרות.',
+    ar: 'سجّل الدخول إلى بريد الويب باسم {0}. يحتاج تطبيق البريد إلى كلمة مرور تطبيق تُنشئها في إعدادات بريد الويب.',
+    de: 'Melden Sie sich in Webmail als {0} an. Eine E-Mail-App braucht ein App-Passwort, das Sie in den Einstellungen von Webmail erstellen.',
+    fr: 'Connectez-vous au webmail en tant que {0}. Une application de messagerie demande un mot de passe d’application, à créer dans les paramètres du webmail.',
+    es: 'Inicie sesión en el webmail como {0}. Una aplicación de correo necesita una contraseña de aplicación, que se crea en la configuración del webmail.',
+    pt: 'Entre no webmail como {0}. Um app de e-mail precisa de uma senha de app, que você cria nas configurações do webmail.',
+  },
   nowLogIn: {
     en: 'Log in as {0}, in webmail or in your mail app.',
     it: 'Accedi come {0}, nella webmail o nella tua app di posta.',

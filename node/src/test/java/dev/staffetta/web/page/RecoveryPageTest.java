@@ -119,6 +119,7 @@ class RecoveryPageTest {
     browser.write("input[name=code]", codes.get(0));
     choose(CHOSEN);
     browser.see("[role=status]", bob.address());
+    browser.see("[role=status]", "סיסמת אפליקציה");
 
     browser.run("localStorage.removeItem('staffetta-language')");
     browser.open(origin() + "/admin#/accounts/" + bob + "/security");
