@@ -213,12 +213,19 @@ public record ArchiveCopyWriter(
         reason);
   }
 
-  /** Names neither the sender nor the client, so that only the archive's domain sees the event. */
+  /**
+   * Names neither the sender nor the client, so that only the archive's domain sees the event. It
+   * has no From or subject either, since the mail may be that of an account which this domain's
+   * administrators may not read.
+   */
   private static RecipientTrace trace(DeliveryProgress mail, ArchiveCopy copy, MailAddress to) {
     Envelope envelope = new Envelope(Optional.empty(), List.of(to));
     AccountId postmaster = new AccountId("postmaster@" + copy.archive().domain());
     return new RecipientTrace.MessageTrace(
-            mail.trace().log(), MailClient.NONE, envelope, copy.message())
+            event -> mail.trace().log().record(event.withHeader("", "")),
+            MailClient.NONE,
+            envelope,
+            copy.message())
         .of(to, Optional.of(postmaster).filter(any -> !to.domain().equals(postmaster.domain())));
   }
 }

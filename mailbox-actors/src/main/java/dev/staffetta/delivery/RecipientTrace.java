@@ -11,6 +11,8 @@ import dev.staffetta.ports.SpooledMessage;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records what becomes of a message for one recipient. A step that is retried is recorded once.
@@ -67,7 +69,10 @@ final class RecipientTrace {
             folder,
             detail,
             header.author(),
-            header.shortSubject());
+            header.shortSubject(),
+            Stream.concat(envelope.options().submitter().stream(), account.stream())
+                .map(AccountId::key)
+                .collect(Collectors.joining(" ")));
     if (recorded.add(event)) {
       message.log().record(event);
     }

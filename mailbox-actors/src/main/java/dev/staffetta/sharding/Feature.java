@@ -134,6 +134,9 @@ public enum Feature {
   /** An older node knows neither the quarantine's due notices nor the mark of received mail. */
   INBOUND_OUTCOMES(7, "Quarantine reminders, and shared spam training from received mail only"),
 
+  /** An older node would not erase the subjects. */
+  TRACED_SUBJECTS(7, "The trace has the subjects of messages"),
+
   /** An older node would leave a purged account's address in the list. */
   REMOVED_ACCOUNT_LIST(7, "The console lists a domain's removed accounts"),
 

@@ -150,7 +150,8 @@ final class DeliveryServices {
             settings.trace(),
             node.clock(),
             node.store().clock().earliest(),
-            () -> node.store().diskState() == DiskState.ROOMY);
+            () -> node.store().diskState() == DiskState.ROOMY,
+            node.upgradeGate().of(Feature.TRACED_SUBJECTS));
     this.trace = new ClusterTrace(node.system(), node.store(), deliveryLog);
     RelaySettings relay = node.settings().relay();
     this.sourceSockets =

@@ -61,6 +61,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
   private final Clock clock;
   private final Clock expiryClock;
   private final BooleanSupplier hasDiskSpace;
+  private final BooleanSupplier storesSubjects;
   private final Series deliveries;
   private final Series refusals;
   private final RefusalThrottle throttle = new RefusalThrottle();
@@ -87,6 +88,7 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
    * Opens the trace in a directory, including the files of earlier runs.
    *
    * @param hasDiskSpace nothing is stored while it is false
+   * @param storesSubjects false until an upgrade is finalized
    */
   public NodeTrace(
       EncryptedDirectory directory,
@@ -94,13 +96,15 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
       DeliverySettings.Trace settings,
       Clock clock,
       Clock expiryClock,
-      BooleanSupplier hasDiskSpace)
+      BooleanSupplier hasDiskSpace,
+      BooleanSupplier storesSubjects)
       throws IOException {
     this.node = node;
     this.retention = Duration.ofDays(settings.days());
     this.clock = clock;
     this.expiryClock = expiryClock;
     this.hasDiskSpace = hasDiskSpace;
+    this.storesSubjects = storesSubjects;
     this.deliveries = series(directory, "deliveries", settings.maxDeliveryBytes());
     this.refusals = series(directory, "refusals", settings.maxRefusalBytes());
     var unused = writer.scheduleWithFixedDelay(this::endMinute, 1, 1, TimeUnit.MINUTES);
@@ -115,7 +119,10 @@ public final class NodeTrace implements DeliveryLog, AutoCloseable {
       return;
     }
     Queued queued =
-        new Queued(clock.instant(), event, decision == RefusalThrottle.Decision.LOG_AND_STORE);
+        new Queued(
+            clock.instant(),
+            storesSubjects.getAsBoolean() ? event : event.withHeader(event.author(), ""),
+            decision == RefusalThrottle.Decision.LOG_AND_STORE);
     if (!(isRefusal ? refusals : deliveries).queue().offer(queued)) {
       lostEvents.incrementAndGet();
     }

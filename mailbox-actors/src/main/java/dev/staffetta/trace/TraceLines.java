@@ -32,6 +32,7 @@ final class TraceLines {
             e.detail(),
             e.author(),
             e.subject(),
+            e.accountKeys(),
             END_MARKER)
         + "\n";
   }
@@ -60,7 +61,8 @@ final class TraceLines {
                   fields[10],
                   fields[11],
                   appended(fields, 12),
-                  appended(fields, 13))));
+                  appended(fields, 13),
+                  appended(fields, 14))));
     } catch (IllegalArgumentException damaged) {
       return Optional.empty();
     }

@@ -123,7 +123,8 @@ class NodeTraceTest {
             "Private",
             "why",
             "ceo@d.example",
-            "Secret");
+            "Secret",
+            "bob@b.example");
     MailTrace.Entry entry = new MailTrace.Entry(1, "node1", event);
 
     assertThat(select(entry, "", "b.example")).contains(event);
@@ -188,6 +189,7 @@ class NodeTraceTest {
         new DeliverySettings.Trace(7, MAX_BYTES, MAX_BYTES),
         clock,
         clock,
+        () -> true,
         () -> true);
   }
 
@@ -207,6 +209,7 @@ class NodeTraceTest {
         recipient,
         "",
         "<m@far.example>",
+        "",
         "",
         "",
         "",

@@ -311,6 +311,16 @@ export const t = texts({
     es: 'Un dominio puede mostrar los miembros de las listas invitadas',
     pt: 'Um domínio pode mostrar os membros das listas convidadas',
   },
+  'feature.traced-subjects': {
+    en: 'The trace has the subjects of messages',
+    it: 'Il tracciamento contiene gli oggetti dei messaggi',
+    he: 'המעקב כולל את נושאי ההודעות',
+    ar: 'يتضمن التتبع مواضيع الرسائل',
+    de: 'Die Nachverfolgung enthält die Betreffe der Nachrichten',
+    fr: 'Le suivi contient les objets des messages',
+    es: 'El seguimiento incluye los asuntos de los mensajes',
+    pt: 'O rastreamento inclui os assuntos das mensagens',
+  },
   'feature.removed-account-list': {
     en: 'The console lists a domain’s removed accounts',
     it: 'La console elenca gli account rimossi di un dominio',

@@ -18,6 +18,8 @@ import java.util.function.Predicate;
  *     Junk
  * @param author the address in the From header
  * @param subject decoded; it is mail content, and must not be logged
+ * @param accountKeys those of the submitter and the account, separated by a space; they tell these
+ *     from later accounts with the same addresses
  */
 public record DeliveryEvent(
     Outcome outcome,
@@ -32,7 +34,8 @@ public record DeliveryEvent(
     String folder,
     String detail,
     String author,
-    String subject) {
+    String subject,
+    String accountKeys) {
   private static final int MAX_LENGTH = 320;
 
   /** The kinds of events. Their names are stored. */
@@ -79,6 +82,7 @@ public record DeliveryEvent(
     detail = sanitize(detail);
     author = sanitize(author);
     subject = sanitize(subject);
+    accountKeys = sanitize(accountKeys);
   }
 
   /** The event for one recipient of a message that was refused as a whole. */
@@ -103,7 +107,8 @@ public record DeliveryEvent(
         "",
         reason,
         "",
-        "");
+        "",
+        submitter.map(AccountId::key).orElse(""));
   }
 
   public DeliveryEvent withHeader(String newAuthor, String newSubject) {
@@ -120,7 +125,8 @@ public record DeliveryEvent(
         folder,
         detail,
         newAuthor,
-        newSubject);
+        newSubject,
+        accountKeys);
   }
 
   /** A Message-ID as text, from a header value that has a character per octet. */
@@ -164,7 +170,8 @@ public record DeliveryEvent(
             showsOutcome ? folder : "",
             showsOutcome ? detail : "",
             author,
-            ownsOutcome || ownsSubmitter ? subject : ""));
+            ownsOutcome || ownsSubmitter ? subject : "",
+            ownsOutcome ? accountKeys : ownsSubmitter ? accountKeys.replaceFirst(" .*", "") : ""));
   }
 
   /**

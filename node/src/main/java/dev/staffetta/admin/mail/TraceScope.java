@@ -1,9 +1,11 @@
 package dev.staffetta.admin.mail;
 
+import com.google.common.base.Splitter;
 import dev.staffetta.account.AccountAddressValidator;
 import dev.staffetta.admin.endpoint.AdminRequest;
 import dev.staffetta.admin.endpoint.Caller;
 import dev.staffetta.async.Stages;
+import dev.staffetta.model.AccountId;
 import dev.staffetta.model.DeliveryEvent;
 import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.MailTrace;
@@ -29,12 +31,13 @@ record TraceScope(AdminRequest request, Directory directory, boolean showsSubjec
     }
   }
 
-  /** What an address is to the caller. */
-  private enum Access {
-    MANAGED,
-    /** An account whose mail the caller may not read. */
-    PROTECTED,
-    NO_ACCOUNT
+  /** The account that has an address now, and whether the caller may read its mail. */
+  private record Holder(AccountId account, boolean isManaged) {
+    /** An event that names no account, such as a refusal, concerns whoever has the address. */
+    boolean isConcernedBy(DeliveryEvent event) {
+      return event.accountKeys().isEmpty()
+          || Splitter.on(' ').splitToList(event.accountKeys()).contains(account.key());
+    }
   }
 
   /** The nodes have filtered by domain; this also hides the mail of a domain's earlier owner. */
@@ -63,26 +66,30 @@ record TraceScope(AdminRequest request, Directory directory, boolean showsSubjec
             .distinct()
             .toList();
     return Stages.mapInBatches(
-            addresses, address -> accessTo(address).thenApply(access -> Map.entry(address, access)))
+            addresses, address -> holderOf(address).thenApply(holder -> Map.entry(address, holder)))
         .thenApply(
             found ->
                 found.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
         .thenApply(
-            access -> own.stream().flatMap(each -> restrict(each, access).stream()).toList());
+            holders -> own.stream().flatMap(each -> restrict(each, holders).stream()).toList());
   }
 
   /** Leaves out an event that concerns only accounts whose mail the caller may not read. */
-  private Optional<Visible> restrict(Visible visible, Map<String, Access> access) {
+  private Optional<Visible> restrict(Visible visible, Map<String, Optional<Holder>> holders) {
     DeliveryEvent event = visible.shown();
-    List<Access> owners =
+    List<Optional<Holder>> owners =
         owners(event).stream()
-            .map(address -> access.getOrDefault(address, Access.NO_ACCOUNT))
+            .map(address -> holders.getOrDefault(address, Optional.empty()))
             .toList();
-    if (!owners.isEmpty() && owners.stream().allMatch(Access.PROTECTED::equals)) {
+    if (!owners.isEmpty()
+        && owners.stream().allMatch(owner -> owner.isPresent() && !owner.get().isManaged())) {
       return Optional.empty();
     }
-    boolean isInNoAccount = event.submitter().isEmpty() && event.account().isEmpty();
-    boolean showsSubject = showsSubjects && (isInNoAccount || owners.contains(Access.MANAGED));
+    boolean showsSubject =
+        showsSubjects
+            && owners.stream()
+                .flatMap(Optional::stream)
+                .anyMatch(owner -> owner.isManaged() && owner.isConcernedBy(event));
     return Optional.of(
         showsSubject
             ? visible
@@ -98,17 +105,20 @@ record TraceScope(AdminRequest request, Directory directory, boolean showsSubjec
         .toList();
   }
 
-  private CompletionStage<Access> accessTo(String address) {
+  private CompletionStage<Optional<Holder>> holderOf(String address) {
     return Stages.flatMap(
             AccountAddressValidator.account(address).stream().toList(),
             typed ->
                 directory
                     .findAccount(typed.mailAddress())
-                    .thenCompose(found -> Stages.map(found.stream().toList(), request::mayManage)))
-        .thenApply(
-            allowed ->
-                allowed.isEmpty()
-                    ? Access.NO_ACCOUNT
-                    : allowed.getFirst() ? Access.MANAGED : Access.PROTECTED);
+                    .thenCompose(
+                        found ->
+                            Stages.map(
+                                found.stream().toList(),
+                                account ->
+                                    request
+                                        .mayManage(account)
+                                        .thenApply(isManaged -> new Holder(account, isManaged)))))
+        .thenApply(found -> found.stream().findFirst());
   }
 }

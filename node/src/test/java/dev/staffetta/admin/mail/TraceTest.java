@@ -9,6 +9,7 @@ import com.google.common.collect.Streams;
 import dev.staffetta.admin.ApiClient;
 import dev.staffetta.admin.TenantNodeFixture;
 import dev.staffetta.cli.CommandRun;
+import dev.staffetta.node.TestNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -85,6 +86,16 @@ class TraceTest {
     assertThat(lines(NODE.root(), "subjects?to=ann@subjects.example", "subject"))
         .containsExactly("");
     assertThat(lines(admin, search, "to")).isEmpty();
+    admin.ok("PUT /v1/accounts/ann@subjects.example", "{'password':'" + TestNode.PASSWORD + "'}");
+    assertThat(lines(admin, search, "to")).as("a new account at the address").isEmpty();
+
+    String loop = "Received: from a by b; Fri, 1 Jan 2027 00:00:00 +0000\r\n".repeat(150);
+    assertThatThrownBy(
+        () ->
+            mail.receiveFrom(
+                ENVELOPE, "Subject: Code\r\n" + loop + "\r\nx\r\n", "chief+bank@subjects.example"));
+    assertThat(lines(admin, "subjects?to=chief%2Bbank", "outcome", "subject"))
+        .containsExactly("rejected ");
   }
 
   @Test
