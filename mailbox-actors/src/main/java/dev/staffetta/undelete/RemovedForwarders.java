@@ -12,6 +12,7 @@ import dev.staffetta.store.deleted.proto.UndeleteProto.RemovedAccount.Forwarder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -103,7 +104,11 @@ record RemovedForwarders(ShardedDirectory directory) {
           Refusal.Code.CANNOT,
           "that account has been " + (isSuspended ? "suspended" : "resumed") + " since");
     }
-    if (!saved.getMembersList().containsAll(AliasRestorer.fingerprints(present))) {
+    if (!Set.copyOf(saved.getMembersList())
+        .equals(
+            Set.copyOf(
+                AliasRestorer.fingerprints(
+                    Stream.concat(present.stream(), own.stream()).toList())))) {
       throw new Refusal(Refusal.Code.CANNOT, "it has other targets now");
     }
     return Optional.of(

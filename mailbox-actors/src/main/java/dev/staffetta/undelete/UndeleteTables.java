@@ -76,9 +76,12 @@ public final class UndeleteTables {
               in -> new AccountId(in.text(), in.text())),
           ValueCodec.TEXT);
 
+  /** A restored domain does not get this table's rows, since their accounts do not come along. */
+  public static final String REMOVALS_BY_DOMAIN_NAME = "removed-accounts";
+
   /** The same by domain: the name is the address and the key, and the value is the address. */
   static final Table<DomainKey, String> REMOVALS_BY_DOMAIN =
-      Table.ofDomain("removed-accounts", ValueCodec.TEXT);
+      Table.ofDomain(REMOVALS_BY_DOMAIN_NAME, ValueCodec.TEXT);
 
   /** The fingerprints of the old members of an alias that a restore or an undelete has created. */
   static final Table<MailAddress, Set<Long>> RESTORED_ALIASES =

@@ -16,6 +16,7 @@ import dev.staffetta.store.table.Table;
 import dev.staffetta.store.table.Tables;
 import dev.staffetta.store.table.Transaction;
 import dev.staffetta.store.table.ValueCodec;
+import dev.staffetta.undelete.UndeleteTables;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,10 @@ final class DomainRows {
     while (bytes < PAGE_BYTES && page.getRowsCount() < PAGE_ROWS && rows.hasNext()) {
       Row<DomainKey, ByteString> row = table.row(rows.next());
       ByteString value = row.value().orElseThrow();
-      page.putRows(row.key().name(), value);
-      bytes += value.size();
+      if (!row.key().name().startsWith(UndeleteTables.REMOVALS_BY_DOMAIN_NAME + "/")) {
+        page.putRows(row.key().name(), value);
+        bytes += value.size();
+      }
     }
     return page;
   }
