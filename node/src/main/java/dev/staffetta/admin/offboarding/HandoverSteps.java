@@ -15,6 +15,7 @@ import dev.staffetta.model.Refusal;
 import dev.staffetta.model.Suspension;
 import dev.staffetta.model.TeamGrant;
 import dev.staffetta.ports.Aliases;
+import dev.staffetta.ports.Directory;
 import dev.staffetta.ports.Suspensions;
 import dev.staffetta.ports.accountdata.AccountDataStore;
 import dev.staffetta.system.MailSystem;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The steps that give a leaver's mail, meetings and aliases to a successor. */
 record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding offboarding) {
@@ -80,15 +82,22 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
 
   /**
    * Passes on the accounts that the leaver took over as a successor. They are found by the leaver's
-   * grants, so the keys sort before those of the actions that end the grants.
+   * grants, so the keys sort before those of the actions that end the grants. If the successor is
+   * corrected, they are found by the grants of the former one.
    */
   CompletionStage<List<Action>> earlierLeavers() {
-    MailSystem mail = services.mail();
-    if (!options().shares()) {
-      return completedStage(List.of());
-    }
-    return mail.sharing()
-        .grantsTo(leaver)
+    Offboarding.Order order = offboarding.order();
+    Stream<AccountId> former =
+        order.formerSuccessorKeys().stream()
+            .filter(key -> !options().shares() || !order.successorKey().equals(Optional.of(key)))
+            .map(AccountId::ofKey);
+    List<AccountId> holders =
+        Stream.concat(Stream.of(leaver).filter(any -> options().shares()), former).toList();
+    return Stages.flatMap(
+            holders,
+            holder ->
+                Refusal.unless(Refusal.Code.NONEXISTENT, services.mail().sharing().grantsTo(holder))
+                    .thenApply(all -> all.orElse(List.of())))
         .thenApply(
             all ->
                 all.stream()
@@ -102,20 +111,66 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
                 Stages.filter(
                     all,
                     grant ->
-                        Refusal.unless(Refusal.Code.NONEXISTENT, isTakenOver(grant.owner()))
+                        Refusal.unless(Refusal.Code.NONEXISTENT, isTakenOver(grant))
                             .thenApply(found -> found.orElse(false))))
-        .thenApply(all -> all.stream().map(this::passOn).toList());
+        .thenApply(
+            all ->
+                all.stream()
+                    .map(grant -> options().shares() ? passOn(grant) : takeBack(grant))
+                    .toList());
   }
 
-  private CompletionStage<Boolean> isTakenOver(AccountId owner) {
+  /** Whether a grant is that of an earlier leaver's successor: this leaver, or whom they named. */
+  private CompletionStage<Boolean> isTakenOver(Access grant) {
     MailSystem mail = services.mail();
     return mail.accountData()
-        .read(owner, Offboarding.CODEC)
+        .read(grant.owner(), Offboarding.CODEC)
         .thenCombine(
-            mail.identities().suspensions().of(owner),
+            mail.identities().suspensions().of(grant.owner()),
             (last, suspension) ->
                 suspension.isPresent()
-                    && last.filter(it -> it.sharedWith().contains(leaver.key())).isPresent());
+                    && last.filter(it -> it.sharedWith().contains(grant.user().key()))
+                        .filter(
+                            it ->
+                                grant.user().equals(leaver)
+                                    || it.passedOnBy().equals(Optional.of(leaver.key())))
+                        .isPresent());
+  }
+
+  private Action takeBack(Access grant) {
+    return new Action(
+        "earlier " + grant.owner().address(),
+        Kind.SHARE_ENDED.of(grant.user().address() + " (" + grant.owner().address() + ")"),
+        () -> endFormer(grant));
+  }
+
+  /** A forward to the leaver is handed over with the aliases, and then leads to the successor. */
+  private CompletionStage<Void> correctForward(Access grant, AccountId successor) {
+    Directory directory = services.mail().directory();
+    List<MailAddress> former = List.of(grant.user().mailAddress());
+    return directory
+        .listing()
+        .forwardOf(grant.owner())
+        .thenCompose(
+            found ->
+                found
+                    .filter(
+                        forward -> !grant.user().equals(leaver) && forward.targets().equals(former))
+                    .map(
+                        forward ->
+                            directory.forward(
+                                new Aliases.Forward(
+                                    grant.owner(),
+                                    List.of(successor.mailAddress()),
+                                    forward.keepsCopy())))
+                    .orElseGet(Stages::done));
+  }
+
+  /** The leaver's own grants end in a later action. */
+  private CompletionStage<Void> endFormer(Access grant) {
+    return grant.user().equals(leaver)
+        ? Stages.done()
+        : services.mail().sharing().unshare(grant.owner(), grant.user()).thenAccept(done -> {});
   }
 
   private Action passOn(Access grant) {
@@ -131,15 +186,18 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
                         allowed ->
                             mail.sharing()
                                 .share(owner, successor, new TeamGrant(rights.isReadOnly(), false)))
+                    .thenCompose(shared -> correctForward(grant, successor))
+                    .thenCompose(corrected -> endFormer(grant))
                     .thenCompose(
-                        shared ->
+                        ended ->
                             mail.accountData()
                                 .<Optional<Offboarding>, Boolean>change(
                                     owner,
                                     Offboarding.CODEC,
                                     last ->
                                         AccountDataStore.Change.to(
-                                            last.map(it -> it.withSuccessor(successor)), true))));
+                                            last.map(it -> it.withSuccessor(successor, leaver)),
+                                            true))));
     return new Action("earlier " + owner.address(), action.item(), action.run());
   }
 

@@ -16,8 +16,13 @@ import org.apache.pekko.util.ByteString;
  *
  * @param id tells it from one that replaces it
  * @param cutoff meetings that begin earlier stay as they are
+ * @param passedOnBy the key of the successor whose own offboarding has named the present one
  */
-record Offboarding(String id, Order order, String cutoff, Progress progress) {
+record Offboarding(
+    String id, Order order, String cutoff, Progress progress, Optional<String> passedOnBy) {
+  Offboarding(String id, Order order, String cutoff, Progress progress) {
+    this(id, order, cutoff, progress, Optional.empty());
+  }
 
   static final AccountDataCodec<Optional<Offboarding>> CODEC =
       AccountDataCodec.optional(
@@ -121,11 +126,11 @@ record Offboarding(String id, Order order, String cutoff, Progress progress) {
   }
 
   Offboarding with(Progress changed) {
-    return new Offboarding(id, order, cutoff, changed);
+    return new Offboarding(id, order, cutoff, changed, passedOnBy);
   }
 
   /** After its successor has left too. */
-  Offboarding withSuccessor(AccountId successor) {
+  Offboarding withSuccessor(AccountId successor, AccountId by) {
     Order next =
         new Order(
             order.options().withSuccessor(successor.address()),
@@ -135,7 +140,7 @@ record Offboarding(String id, Order order, String cutoff, Progress progress) {
             order.isOperator(),
             order.domains(),
             order.startedAt());
-    return new Offboarding(id, next, cutoff, progress);
+    return new Offboarding(id, next, cutoff, progress, Optional.of(by.key()));
   }
 
   /**

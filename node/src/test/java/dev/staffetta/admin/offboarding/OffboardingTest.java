@@ -50,6 +50,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
@@ -100,15 +101,20 @@ class OffboardingTest {
     createTeam("chain.example");
     offboard("{'successor':'" + at("sara") + "'}");
     String second = "/v1/accounts/" + at("sara") + "/offboarding";
-    String toGus = "{'successor':'" + at("gus") + "'}";
-    JsonNode preview = admin.ok("POST " + second + "/preview", toGus).get("items");
-    admin.ok("PUT " + second, toGus);
-    JsonNode report =
-        Awaitility.await()
-            .atMost(TIMEOUT)
-            .until(() -> admin.ok("GET " + second), it -> it.get("state").asText().equals("done"));
+    admin.ok("PUT /v1/accounts/" + at("wrong"), "{'password':'" + TestNode.PASSWORD + "'}");
+    String toWrong = "{'successor':'" + at("wrong") + "'}";
+    JsonNode preview = admin.ok("POST " + second + "/preview", toWrong).get("items");
+    Function<String, JsonNode> offboardSara =
+        options -> {
+          admin.ok("PUT " + second, options);
+          return Awaitility.await()
+              .atMost(TIMEOUT)
+              .until(
+                  () -> admin.ok("GET " + second), it -> it.get("state").asText().equals("done"));
+        };
+    assertThat(offboardSara.apply(toWrong).get("items")).isEqualTo(preview);
 
-    assertThat(report.get("items")).isEqualTo(preview);
+    assertThat(offboardSara.apply("{'successor':'" + at("gus") + "'}").get("items")).isNotEmpty();
     assertThat(await(mail().sharing().grantsBy(id("ben"))))
         .extracting(grant -> grant.user())
         .containsExactly(id("gus"));
