@@ -25,10 +25,10 @@ class PlansTest {
             List.of(
                 root.send("PUT /v1/domains/acme", "").body(),
                 root.send("PUT /v1/domains/acme/alias-of", "{'target':'units.example'}").body(),
-                root.send("POST /v1/apply", "{'domains':{'acme':{}}}").body(),
-                root.send("POST /v1/accounts/import?make-domains=true", "ann@acme,a password")
-                    .body()))
+                root.send("POST /v1/apply", "{'domains':{'acme':{}}}").body()))
         .allMatch(answer -> answer.contains("not a whole domain"));
+    root.send("POST /v1/accounts/import?make-domains=true", "ann@acme,a password");
+    assertThat(root.status("GET /v1/domains/acme/settings")).isEqualTo(404);
   }
 
   @Test

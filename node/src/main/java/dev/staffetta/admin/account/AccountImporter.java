@@ -189,9 +189,6 @@ public final class AccountImporter {
     try {
       ImportedAccount fields = ImportedAccount.of(options.withDefaultScheme(account), options);
       request.requireDomain(fields.id().domain());
-      if (createsDomains) {
-        AddressValidator.requireQualified(fields.id().domain());
-      }
       return Optional.of(
           new Entry.Account(
               line,
@@ -210,7 +207,9 @@ public final class AccountImporter {
   private CompletionStage<Void> createDomains(List<Entry> entries) {
     Map<String, List<Directory.NewAccount>> byDomain = new TreeMap<>();
     for (Entry entry : entries) {
-      if (createsDomains && entry instanceof Entry.Account line) {
+      if (createsDomains
+          && entry instanceof Entry.Account line
+          && AddressValidator.isQualified(line.account().domain())) {
         byDomain
             .computeIfAbsent(line.account().domain(), name -> new ArrayList<>())
             .add(line.toNewAccount());

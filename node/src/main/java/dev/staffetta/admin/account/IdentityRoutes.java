@@ -206,7 +206,7 @@ public final class IdentityRoutes implements Routes {
    * domain behind.
    */
   private CompletionStage<Boolean> link(AdminRequest request) {
-    String domain = AddressValidator.requireQualified(request.domain());
+    String domain = request.domain();
     String target =
         AddressValidator.domain(required(request.body(AliasOfBody.class).target(), "target"));
     request.requireDomain(target);
@@ -221,7 +221,12 @@ public final class IdentityRoutes implements Routes {
                         .formatted(target, ofTarget.get()));
               }
               return directory
-                  .addDomain(domain)
+                  .listing()
+                  .hasDomain(domain)
+                  .thenCompose(
+                      exists ->
+                          directory.addDomain(
+                              exists ? domain : AddressValidator.requireQualified(domain)))
                   .exceptionally(
                       failure -> {
                         if (Refusal.of(failure).code() != Refusal.Code.ALREADYEXISTS) {

@@ -36,11 +36,8 @@ final class SimulatedImport {
   /** Throws the {@link Refusal} that the import would get. */
   void add(AccountId account) {
     request.requireDomain(account.domain());
-    if (makesDomains) {
-      AddressValidator.requireQualified(account.domain());
-    }
     Domain domain = domains.computeIfAbsent(account.domain(), this::read);
-    if (!domain.exists() && !makesDomains) {
+    if (!domain.exists() && !(makesDomains && AddressValidator.isQualified(account.domain()))) {
       throw new Refusal(Refusal.Code.NONEXISTENT, "there is no domain " + account.domain());
     }
     if (!domain.accounts().contains(account.localPart())) {

@@ -45,12 +45,16 @@ public final class AddressValidator {
    * exists already can still be managed.
    */
   public static String requireQualified(String domain) {
-    if (!domain.contains(".") && !domain.equals("localhost")) {
+    if (!isQualified(domain)) {
       throw new Refusal(
           Refusal.Code.CANNOT,
           "'%s' is not a whole domain; write it as %s.com".formatted(domain, domain));
     }
     return domain;
+  }
+
+  public static boolean isQualified(String domain) {
+    return domain.contains(".") || domain.equals("localhost");
   }
 
   /** Validates and normalizes the address of an account or alias. */

@@ -79,7 +79,11 @@ public final class SuspensionCommands {
     @Override
     public Integer call() throws CommandFailedException {
       int exitCode = run(Subject.ACCOUNT, name, by);
-      warnOfHandover(name);
+      try {
+        warnOfHandover(name);
+      } catch (CommandFailedException e) {
+        // The account is resumed, and the exit code must say so.
+      }
       return exitCode;
     }
   }
