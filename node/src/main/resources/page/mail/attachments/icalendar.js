@@ -153,7 +153,7 @@ const personOf = (/** @type {Property} */ {parameters, value}) => ({
 });
 
 /** A date or date-time as milliseconds, read as UTC; NaN if it is neither. */
-export function wallClock(/** @type {string} */ text) {
+function wallClock(/** @type {string} */ text) {
   const [, year, month, day, hour = '00', minute = '00', second = '00'] = /^(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d)Z?)?$/i.exec(text) ?? [];
   return year ? Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`) : NaN;
 }

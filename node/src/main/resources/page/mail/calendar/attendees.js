@@ -131,13 +131,18 @@ function statusOf(/** @type {Form} */ form, /** @type {Address} */ person) {
   return !busy ? 'unknown' : overlaps(busy, form.time.start, form.time.end) ? 'busy' : 'free';
 }
 
+const repeats = (/** @type {Form} */ form) => Boolean(form.repeat.frequency);
+
+/** Checking a series takes the server long, so of the rooms that are only offered, just so many are. */
+const MAX_OFFERED_CHECKS = 10;
+
 /** A room is free only if it would accept all instances. @returns {'busy' | 'free' | 'unknown' | 'partlyBusy' | 'unbookable'} */
 function roomStatusOf(/** @type {Form} */ form, /** @type {Checks} */ checks, /** @type {Address} */ room) {
   const check = checkOf(checks, room);
   if (statusOf(form, room) === 'busy' || check?.conflicts.includes(isoDate(form.time.start))) {
     return 'busy';
   }
-  return !check ? 'unknown' : !check.isCheckable ? 'unbookable' : check.conflictCount ? 'partlyBusy' : 'free';
+  return !check ? (repeats(form) ? 'unknown' : statusOf(form, room)) : !check.isCheckable ? 'unbookable' : check.conflictCount ? 'partlyBusy' : 'free';
 }
 
 /** The next start in working hours at which all of the people are free. */
@@ -157,7 +162,7 @@ function nextFreeTime(/** @type {Form} */ form, /** @type {Address[]} */ people)
  */
 export function attendeesView(form, planned, moveTo) {
   const owner = ownerOf(form);
-  const checks = checkRooms(form, planned, [...form.attendees.filter(isKnownRoom), ...rooms]);
+  const checks = checkRooms(form, planned, [...form.attendees.filter(isKnownRoom), ...rooms.slice(0, repeats(form) ? MAX_OFFERED_CHECKS : 0)]);
   loadAvailability(form, [owner, ...form.attendees, ...rooms]);
   const required = [owner, ...form.attendees.filter((each) => !each.isOptional)];
   const proposal = required.some((each) => statusOf(form, each) === 'busy') && nextFreeTime(form, required);

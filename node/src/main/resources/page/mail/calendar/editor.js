@@ -180,7 +180,7 @@ function saveSeries(/** @type {Details} */ original, /** @type {Record<string, u
   // Splitting a meeting invites everybody again.
   const maySplit = !names.some(isOfSeries) && (!original.hasAttendees || names.some((name) => name !== 'reminders' && name !== 'isFree'));
   const scopes = scopesOf(original).filter((scope) => scope === 'ALL' || (hasChoice && (scope === 'THIS' ? !names.includes('rule') : maySplit)));
-  const kept = original.keptFields.filter((name) => name in changes).map((name) => texts[name]).sort().join(', ');
+  const kept = (original.keptFields ?? []).filter((name) => name in changes).map((name) => texts[name]).sort().join(', ');
   const text = [changes.rule === '' ? texts.stopsRepeating : kept && texts.keptFields(kept), names.some(isOfSeries) && texts.wholeSeries].filter(Boolean).join(' ');
   askScope({title: texts.editSeries, text, button: scopes.length > 1 ? t('save') : texts.scopes.ALL, isDanger: changes.rule === ''}, scopes,
     (scope, audience) => save(changes, scope, audience), audiencesFor(changes));

@@ -134,19 +134,25 @@ function throwUnless(/** @type {string} */ harmless, /** @type {Record<string, {
 
 /** A group only names its members, so whoever gets it without them sees it empty. */
 export async function transferGroup(/** @type {Card} */ group, where = place()) {
-  const [{ids}] = await call(['ContactCard/query', {accountId: where.accountId, filter: {inGroup: group.id}}]);
-  transfer([group.id], ids, where);
+  const {accountId} = where;
+  const inSharedBook = {operator: 'OR', conditions: accountOf(accountId).books.filter((book) => book.shareWith || accountId !== account()).map(({id}) => ({inAddressBook: id}))};
+  const [all, shared] = await call(
+    ['ContactCard/query', {accountId, filter: {inGroup: group.id}}],
+    ['ContactCard/query', {accountId, filter: {operator: 'AND', conditions: [{inGroup: group.id}, inSharedBook]}}],
+  );
+  transfer([group.id], all.ids, where, shared.ids.length > 0);
 }
 
 /** Moves within an account, and copies to another. */
-export function transfer(/** @type {string[]} */ cards, /** @type {string[]} */ members = [], {accountId} = place()) {
+export function transfer(/** @type {string[]} */ cards, /** @type {string[]} */ members = [], {accountId} = place(), hasSharedMembers = false) {
   const books = writableBooks();
   begin({
     title: texts.transfer,
+    text: hasSharedMembers ? texts.sharedMembers : '',
     button: t('save'),
     fields: [
       {name: 'book', label: texts.book, options: books.map((book, index) => [String(index), `${t(book.accountId === accountId ? 'move' : 'copy')}: ${bookName(book)}`])},
-      {name: 'withMembers', label: `${texts.withMembers} (${formatCount(members.length)})`, type: 'checkbox', value: 'true', isShown: () => members.length > 0},
+      {name: 'withMembers', label: `${texts.withMembers} (${formatCount(members.length)})`, type: 'checkbox', value: hasSharedMembers ? '' : 'true', isShown: () => members.length > 0},
     ],
     run: async (values) => {
       const book = books[Number(values.book)];

@@ -34,7 +34,7 @@ export const displayName = (/** @type {Card} */ card) => clean(String(card.name?
   || entriesOf(card.organizations)[0]?.name || emailOf(card) || entriesOf(card.phones)[0]?.number || ''));
 
 /** Whether it is exactly one address, as a message can be sent to. */
-export const isEmailAddress = (/** @type {string} */ text) => /^[^\s@,;:<>"()]+@[^\s@,;<>"().]+(?:\.[^\s@,;<>"().]+)*$/.test(clean(text));
+export const isEmailAddress = (/** @type {string} */ text) => /^(?:"[^"\\<>]+"|[^\s@,;:<>"()]+)@[^\s@,;<>"().]+(?:\.[^\s@,;<>"().]+)*$/.test(clean(text));
 
 /** Only well-formed addresses, since a shared card must not add a second recipient. */
 export const recipientsOf = (/** @type {Card} */ card) => entriesOf(card.emails)

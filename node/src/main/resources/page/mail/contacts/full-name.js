@@ -30,6 +30,9 @@ export function fullNameAfter(before, after) {
       return (!old && after.kind !== 'org' && joined) || after[map]?.[id]?.[member];
     }
   }
+  if (!old) {
+    return joined || full;
+  }
   const parts = NAME_KINDS.map((kind) => ({from: partOf(before.name, kind).trim(), to: partOf(after.name, kind).trim()}));
   const renamed = replaceParts(full, parts.filter(({from}) => from));
   const lacksNewPart = parts.some(({from, to}) => !from && wordsOf(to).some((word) => !wordsOf(renamed).includes(word)));

@@ -5,11 +5,11 @@ import {go, settingsLink} from '../place.js';
 import {t} from '../texts.js';
 import {awayView, hasAway, loadAway} from './away.js';
 import {add, filtersView} from './filters.js';
-import {hasFilters, loadFilters, saveRules, updateScript} from './scripts.js';
+import {hasFilters, loadFilters, saveRules} from './scripts.js';
 
 /** Loads the settings that are about mail that comes, as far as the server has them. */
 export async function load() {
-  await Promise.all([hasAway() && loadAway(), hasFilters() && loadFilters().then(updateScript)]);
+  await Promise.all([hasAway() && loadAway(), hasFilters() && loadFilters()]);
   change({cards: (/** @type {any} */ all) => html`${awayView(all)}${filtersView(all)}`});
 }
 

@@ -53,14 +53,6 @@ export async function saveScript(/** @type {string} */ text, /** @type {string} 
 
 export const saveRules = (/** @type {Rule[]} */ rules, /** @type {string} */ name, isBeside = false) => saveScript(written(rules), name, isBeside);
 
-/** Rewrites rules that were stored without their comparator. Where that is refused, as for support, they work as before. */
-export async function updateScript() {
-  const {script, rules, text} = state.filters;
-  if (script && rules && written(rules) !== text.replaceAll('\r\n', '\n')) {
-    await saveRules(rules, script.name).catch(() => {});
-  }
-}
-
 /** Has another one count, or none. */
 export async function use(/** @type {Script | null} */ script) {
   await set('SieveScript', script ? {onSuccessActivateScript: script.id} : {onSuccessDeactivateScript: true});

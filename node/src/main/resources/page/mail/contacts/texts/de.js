@@ -114,6 +114,7 @@ const texts = {
   unsaved: 'Speichern Sie Ihre Änderungen oder verwerfen Sie sie mit „Abbrechen“.',
   unsharedMembers: 'Nicht mit dieser Gruppe freigegeben, weil sie in einem anderen Adressbuch liegen',
   website: 'Website',
+  sharedMembers: 'Einige dieser Kontakte liegen in einem geteilten Adressbuch. Wenn Sie sie verschieben, fehlen sie dort den anderen.',
   withMembers: 'Auch die Kontakte in dieser Gruppe',
   withoutEmail: 'Kontakte ohne E-Mail-Adresse',
   work: 'Geschäftlich',

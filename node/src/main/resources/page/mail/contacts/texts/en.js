@@ -112,6 +112,7 @@ const texts = {
   unsaved: 'Save your changes, or discard them with Cancel.',
   unsharedMembers: 'Not shared with this group, because they are in another address book',
   website: 'Website',
+  sharedMembers: 'Some of these contacts are in a shared address book. If you move them, its other users lose them.',
   withMembers: 'Also the contacts in this group',
   withoutEmail: 'Contacts without an email address',
   work: 'Work',

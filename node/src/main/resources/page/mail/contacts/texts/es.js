@@ -114,6 +114,7 @@ const texts = {
   unsaved: 'Guarde los cambios o descártelos con Cancelar.',
   unsharedMembers: 'No se comparten con este grupo, porque están en otra libreta de direcciones',
   website: 'Sitio web',
+  sharedMembers: 'Algunos de estos contactos están en una libreta compartida. Si los mueve, sus otros usuarios los pierden.',
   withMembers: 'También los contactos de este grupo',
   withoutEmail: 'Contactos sin dirección de correo',
   work: 'Trabajo',

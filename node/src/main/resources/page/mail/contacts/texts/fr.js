@@ -114,6 +114,7 @@ const texts = {
   unsaved: 'Enregistrez vos modifications ou abandonnez-les avec Annuler.',
   unsharedMembers: 'Non partagés avec ce groupe, car ils sont dans un autre carnet d’adresses',
   website: 'Site web',
+  sharedMembers: 'Certains de ces contacts sont dans un carnet partagé. Si vous les déplacez, ses autres utilisateurs les perdent.',
   withMembers: 'Aussi les contacts de ce groupe',
   withoutEmail: 'Contacts sans adresse e-mail',
   work: 'Travail',

@@ -114,6 +114,7 @@ const texts = {
   unsaved: 'Salva le modifiche, oppure scartale con Annulla.',
   unsharedMembers: 'Non condivisi con questo gruppo, perché sono in un’altra rubrica',
   website: 'Sito web',
+  sharedMembers: 'Alcuni di questi contatti sono in una rubrica condivisa. Se li sposti, gli altri utenti li perdono.',
   withMembers: 'Anche i contatti di questo gruppo',
   withoutEmail: 'Contatti senza indirizzo email',
   work: 'Lavoro',

@@ -114,6 +114,7 @@ const texts = {
   unsaved: 'Salve as alterações ou descarte-as com Cancelar.',
   unsharedMembers: 'Não compartilhados com este grupo, pois estão em outra lista de contatos',
   website: 'Site',
+  sharedMembers: 'Alguns destes contatos estão em um catálogo compartilhado. Se você os mover, os outros usuários os perdem.',
   withMembers: 'Também os contatos deste grupo',
   withoutEmail: 'Contatos sem endereço de e-mail',
   work: 'Trabalho',

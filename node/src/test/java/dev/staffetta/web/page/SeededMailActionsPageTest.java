@@ -57,13 +57,13 @@ class SeededMailActionsPageTest {
           View.folder("Junk", "Junk"),
           View.folder("in:junk", "Junk"),
           View.folder("in:trash", "Trash"),
-          View.search("from:news", Message::isNews),
+          View.search("from:shop", Message::isFromShop),
           View.search("is:starred", Message::isStarred),
           View.search("before:2024-01-01", message -> message.time().getYear() < 2024),
           new View(
-              "in:inbox from:news",
-              copy -> copy.folder().equals("INBOX") && copy.message().isNews()),
-          new View("in:anywhere -from:news", copy -> !copy.message().isNews()));
+              "in:inbox from:shop",
+              copy -> copy.folder().equals("INBOX") && copy.message().isFromShop()),
+          new View("in:anywhere -from:shop", copy -> !copy.message().isFromShop()));
 
   private enum Disturbance {
     NONE,

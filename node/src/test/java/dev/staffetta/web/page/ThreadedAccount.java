@@ -33,7 +33,7 @@ final class ThreadedAccount implements AutoCloseable {
   private static final Pattern FETCHED = Pattern.compile("INTERNALDATE \"([^\"]+)\"");
 
   /** Its time identifies it. */
-  record Message(LocalDateTime time, String subject, boolean isNews, boolean isStarred) {
+  record Message(LocalDateTime time, String subject, boolean isFromShop, boolean isStarred) {
     static final Comparator<Message> BY_TIME = Comparator.comparing(Message::time);
   }
 
@@ -67,8 +67,9 @@ final class ThreadedAccount implements AutoCloseable {
         boolean isInInbox = random.nextInt(10) < (thread == 0 ? 8 : 3);
         String folder = isInInbox ? "INBOX" : FOLDERS.get(random.nextInt(FOLDERS.size()));
         String text =
-            "From: %s@shop.example\r\nSubject: %s\r\nMessage-ID: <%d.%d@x>\r\nReferences: <%d@x>\r\n\r\nText.\r\n"
-                .formatted(message.isNews() ? "news" : "lea", message.subject(), thread, i, thread);
+            "From: %s@posta.example\r\nSubject: %s\r\nMessage-ID: <%d.%d@x>\r\nReferences: <%d@x>\r\n\r\nText.\r\n"
+                .formatted(
+                    message.isFromShop() ? "shop" : "lea", message.subject(), thread, i, thread);
         appends
             .computeIfAbsent(folder, name -> new StringBuilder("APPEND " + name))
             .append(

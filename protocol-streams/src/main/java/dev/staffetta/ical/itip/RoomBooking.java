@@ -86,11 +86,11 @@ public final class RoomBooking {
    * @param zone in which to give the days of fixed times
    */
   public List<LocalDate> conflictingDays(MailAddress room, ZoneId zone) {
-    boolean isInSeries = meeting.first().attendee(room).isPresent();
+    boolean isNamed = meeting.items().stream().anyMatch(item -> item.attendee(room).isPresent());
     return conflicts(
             meeting.items().stream()
                 .filter(item -> !item.isCancelled())
-                .filter(item -> !isInSeries || item.attendee(room).isPresent()))
+                .filter(item -> !isNamed || item.attendee(room).isPresent()))
         .map(
             each ->
                 startOf(each).isFloating() ? dayOf(each) : LocalDate.ofInstant(each.start(), zone))
