@@ -148,7 +148,8 @@ class QueueFairnessTest {
         WAITING);
     assertThat(with).as("before: %d ms", before).isLessThan(before + MAX_MORE_MILLIS);
     assertThat(relay.servers.opened.stream().filter(HOLE::equals).count()).isLessThanOrEqualTo(5);
-    assertThat(relay.waiting()).isEqualTo(WAITING);
+    // The queue records the last delivery after the other server has answered.
+    relay.eventually(() -> assertThat(relay.waiting()).isEqualTo(WAITING));
   }
 
   /**
