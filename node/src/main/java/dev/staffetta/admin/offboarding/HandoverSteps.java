@@ -129,11 +129,11 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
             mail.identities().suspensions().of(grant.owner()),
             (last, suspension) ->
                 suspension.isPresent()
-                    && last.filter(it -> it.sharedWith().contains(grant.user().key()))
-                        .filter(
+                    && last.filter(
                             it ->
                                 grant.user().equals(leaver)
-                                    || it.passedOnBy().equals(Optional.of(leaver.key())))
+                                    ? it.sharedWith().contains(leaver.key())
+                                    : it.passedOnBy().equals(Optional.of(leaver.key())))
                         .isPresent());
   }
 
@@ -141,29 +141,32 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
     return new Action(
         "earlier " + grant.owner().address(),
         Kind.SHARE_ENDED.of(grant.user().address() + " (" + grant.owner().address() + ")"),
-        () -> endFormer(grant));
+        () -> correctForward(grant).thenCompose(corrected -> endFormer(grant)));
   }
 
   /** A forward to the leaver is handed over with the aliases, and then leads to the successor. */
-  private CompletionStage<Void> correctForward(Access grant, AccountId successor) {
+  private CompletionStage<Void> correctForward(Access grant) {
     Directory directory = services.mail().directory();
     List<MailAddress> former = List.of(grant.user().mailAddress());
     return directory
         .listing()
         .forwardOf(grant.owner())
         .thenCompose(
-            found ->
-                found
-                    .filter(
-                        forward -> !grant.user().equals(leaver) && forward.targets().equals(former))
-                    .map(
-                        forward ->
-                            directory.forward(
-                                new Aliases.Forward(
-                                    grant.owner(),
-                                    List.of(successor.mailAddress()),
-                                    forward.keepsCopy())))
-                    .orElseGet(Stages::done));
+            found -> {
+              if (grant.user().equals(leaver)
+                  || found.filter(forward -> forward.targets().equals(former)).isEmpty()) {
+                return Stages.done();
+              }
+              // Without a successor it leads to the leaver again, as before the mistake.
+              MailAddress target =
+                  options().successor().map(AccountId::new).orElse(leaver).mailAddress();
+              return requireMayChange(grant.owner().mailAddress())
+                  .thenCompose(
+                      allowed ->
+                          directory.forward(
+                              new Aliases.Forward(
+                                  grant.owner(), List.of(target), found.get().keepsCopy())));
+            });
   }
 
   /** The leaver's own grants end in a later action. */
@@ -186,8 +189,7 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
                         allowed ->
                             mail.sharing()
                                 .share(owner, successor, new TeamGrant(rights.isReadOnly(), false)))
-                    .thenCompose(shared -> correctForward(grant, successor))
-                    .thenCompose(corrected -> endFormer(grant))
+                    .thenCompose(shared -> correctForward(grant))
                     .thenCompose(
                         ended ->
                             mail.accountData()
@@ -197,7 +199,8 @@ record HandoverSteps(OffboardingServices services, AccountId leaver, Offboarding
                                     last ->
                                         AccountDataStore.Change.to(
                                             last.map(it -> it.withSuccessor(successor, leaver)),
-                                            true))));
+                                            true)))
+                    .thenCompose(recorded -> endFormer(grant)));
     return new Action("earlier " + owner.address(), action.item(), action.run());
   }
 

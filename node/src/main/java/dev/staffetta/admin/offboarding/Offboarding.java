@@ -166,7 +166,8 @@ record Offboarding(
   List<String> sharedWith() {
     return Stream.concat(
             order.successorKey().filter(any -> order.options().shares()).stream(),
-            order.formerSuccessorKeys().stream().filter(any -> isRunning()))
+            order.formerSuccessorKeys().stream()
+                .filter(any -> isRunning() || progress.failed() > 0))
         .distinct()
         .toList();
   }
