@@ -21,24 +21,15 @@ public final class AccountBatchReader {
       Pattern.compile("[\\p{Lu}\\p{Lo}][\\p{L}\\p{M}'’.,-]*+ [\\p{L}\\p{M}'’., -]*+");
 
   private final AccountCsvReader rows;
-  private final boolean refusesNames;
   private final AccountCsvOptions options;
 
   /** Reads the lines of a file from its beginning. */
   public AccountBatchReader(Iterator<String> lines, AccountCsvOptions options) {
-    this(lines, options, Optional.empty(), false);
+    this(lines, options, Optional.empty());
   }
 
-  /**
-   * @param domain for the addresses that have none
-   * @param refusesNames whether a password that looks like a name needs a header
-   */
-  AccountBatchReader(
-      Iterator<String> lines,
-      AccountCsvOptions options,
-      Optional<String> domain,
-      boolean refusesNames) {
-    this.refusesNames = refusesNames;
+  /** The same, with a domain for the addresses that have none. */
+  AccountBatchReader(Iterator<String> lines, AccountCsvOptions options, Optional<String> domain) {
     this.rows =
         new AccountCsvReader(lines, 1, new AccountCsvParser(true, options.invites(), domain));
     this.options = options;
@@ -102,7 +93,7 @@ public final class AccountBatchReader {
    * Where passwords are optional, a list without a header may as well have names in their place.
    */
   private void requireNotName(String password) {
-    if (refusesNames && !rows.hasHeader() && PERSONAL_NAME.matcher(password).matches()) {
+    if (options.invites() && !rows.hasHeader() && PERSONAL_NAME.matcher(password).matches()) {
       throw new IllegalArgumentException(
           "the second field looks like a name; say what it is in a first line, 'address,name' or 'address,password'");
     }

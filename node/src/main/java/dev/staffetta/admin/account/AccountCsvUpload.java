@@ -58,7 +58,7 @@ public final class AccountCsvUpload {
     if (csv.lines().skip(MAX_LINES).findAny().isPresent()) {
       throw new IllegalArgumentException(TOO_LARGE);
     }
-    return new AccountBatchReader(csv.lines().iterator(), options, domain, options.invites());
+    return new AccountBatchReader(csv.lines().iterator(), options, domain);
   }
 
   private static List<AccountBatchReader.Batch> batches(

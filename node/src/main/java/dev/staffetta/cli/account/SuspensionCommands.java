@@ -79,11 +79,7 @@ public final class SuspensionCommands {
     @Override
     public Integer call() throws CommandFailedException {
       int exitCode = run(Subject.ACCOUNT, name, by);
-      try {
-        warnOfHandover(name);
-      } catch (CommandFailedException e) {
-        // The account is resumed, and the exit code must say so.
-      }
+      warnOfHandover(name);
       return exitCode;
     }
   }
@@ -185,19 +181,22 @@ public final class SuspensionCommands {
     }
 
     /** A leaver who returns would otherwise wonder why no mail arrives. */
-    final void warnOfHandover(String address) throws CommandFailedException {
-      AdminClient client = api.client();
-      Optional<String> successor =
-          client
-              .call(OffboardingRoutes.GET_OFFBOARDING, address)
-              .options()
-              .flatMap(HandoverOptions::successor);
-      if (successor.isPresent()) {
-        spec.commandLine()
-            .getErr()
-            .println(
-                "%s was offboarded to %s, and resuming ends no forward, auto-reply or share; see 'staffetta account forward --end', 'vacation --off' and 'unshare'"
-                    .formatted(address, successor.get()));
+    final void warnOfHandover(String address) {
+      PrintWriter err = spec.commandLine().getErr();
+      try {
+        api.client()
+            .call(OffboardingRoutes.GET_OFFBOARDING, address)
+            .options()
+            .flatMap(HandoverOptions::successor)
+            .ifPresent(
+                successor ->
+                    err.println(
+                        "%s was offboarded to %s, and resuming ends no forward, auto-reply or share; see 'staffetta account forward --end', 'vacation --off' and 'unshare'"
+                            .formatted(address, successor)));
+      } catch (CommandFailedException e) {
+        // The account is resumed, and the exit code must say so.
+        err.println(
+            "cannot tell whether an offboarding still forwards its mail: " + e.getMessage());
       }
     }
   }

@@ -172,10 +172,7 @@ class AccountCsvParserTest {
   private static AccountCsvPreview preview(String file) {
     return AccountCsvPreview.of(
         new AccountBatchReader(
-            file.replace('¶', '\n').lines().iterator(),
-            new AccountCsvOptions(8, true),
-            Optional.empty(),
-            true),
+            file.replace('¶', '\n').lines().iterator(), new AccountCsvOptions(8, true)),
         domain -> {});
   }
 
