@@ -37,6 +37,7 @@ test('search understands in:, OR, parentheses, file names and local dates', () =
     ['in:work', {inMailbox: 'w'}],
     ['-in:"Old mail"', not(or({inMailbox: 'a'}, {inMailbox: 'b'}))],
     ['From: müller Re: a', and({from: 'müller'}, {text: 'Re:'}, a)],
+    ['"late invoice" from:"A B"', and({text: '"late invoice"'}, {from: '"A B"'})],
     ['IS:Unread', {notKeyword: '$seen'}],
     ['larger:1,5MB smaller: 2 g', and({minSize: 1_572_864}, {maxSize: 2 ** 31})],
     ['5 m', and({text: '5'}, {text: 'm'})],

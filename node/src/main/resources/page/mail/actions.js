@@ -128,7 +128,8 @@ export async function moveInto(rows, to, {text = (count) => t('moved', count, na
 }
 
 /** Copies conversations to a folder of any account. */
-export const copyInto = (/** @type {Row[]} */ rows, /** @type {Mailbox} */ to) => rows.length && runJob(copyJob(rows[0].scope, idsOf(rows), to));
+export const copyInto = (/** @type {Row[]} */ rows, /** @type {Mailbox} */ to) =>
+  (isOffline() ? notify(t('needsConnection')) : rows.length && runJob(copyJob(rows[0].scope, idsOf(rows), to)));
 
 async function toRole(/** @type {string} */ role, /** @type {Row[]} */ rows, /** @type {Parameters<typeof moveInto>[2]} */ options = {}) {
   if (rows.length && mayFileAs(role)) {

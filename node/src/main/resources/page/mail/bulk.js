@@ -44,7 +44,8 @@ export function whileBusy(work) {
 
 /** Never fails: a notice says what happened. Undo is offered from the start, and stops the job. */
 export function runJob(/** @type {Job} */ job, isUndo = false) {
-  let isStopped = false;
+  let [isStopped, hasBegun] = [false, false];
+  const earlier = state.notice;
   const {undo} = job;
   const way = undo && {
     action: t('undo'),
@@ -66,22 +67,27 @@ export function runJob(/** @type {Job} */ job, isUndo = false) {
         if (finished && state.notice === notice) {
           notice = notify(t('progress', finished, ids.length), way?.action, way?.run, 'busy');
         }
-        await job.step(await currentMails(job.accountId, batch), (count) => (done += count));
+        const mails = await currentMails(job.accountId, batch);
+        hasBegun = true;
+        await job.step(mails, (count) => (done += count));
         finished += batch.length;
       }
       await job.finish?.();
     } catch (failure) {
       // After a lost answer or a server error, the batch may have been changed all the same.
-      const isCertain = failure instanceof Refused && !/^(?:5|server)/.test(failure.type);
+      const isCertain = !hasBegun || (failure instanceof Refused && !/^(?:5|server)/.test(failure.type));
       const text = sentences([...await report(), t('stopped', ids.length - done, reasonOf(/** @type {Error} */ (failure))), isCertain ? '' : t('perhapsDone')]);
-      isStopped || reportFailure({text, ...(isUndo ? {action: t('retry'), run: () => runJob(job, true)} : way)});
+      isStopped || reportFailure({text, ...(isUndo || !hasBegun ? {action: t('retry'), run: () => runJob(job, isUndo)} : way)});
       return;
     }
     const text = sentences([...await report(), done < ids.length && !isUndo ? t('skipped', ids.length - done) : '']);
     const isLong = ids.length > batchSize();
     // A later action's notice stays, with its Undo.
     if (!isStopped && state.isIn && (!state.notice || state.notice === notice)) {
-      notify(text, done ? way?.action : undefined, done ? way?.run : undefined, isLong ? 'lasting' : undefined);
+      // An action that changes nothing, such as a key that is pressed twice, does not cost the Undo of the one before.
+      const kept = !done && !isUndo && earlier?.run && earlier.kind !== 'busy' ? earlier : undefined;
+      const offer = done ? way : kept;
+      notify(sentences([kept?.text, text]), offer?.action, offer?.run, isLong ? 'lasting' : undefined);
     }
   };
   queue = guarded(queue.then(run), () => notice).catch((failure) => void notify(t('notDone', reasonOf(failure)))).then(() => void dispatchEvent(new Event('changed')));

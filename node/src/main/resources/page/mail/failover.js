@@ -15,7 +15,7 @@ let isMoving = false;
 
 /**
  * Goes to webmail on another node with this tab's drafts. If they do not fit into a URL, it stays and waits for this node.
- * It also stays while another editor has unsaved changes.
+ * It also stays while another editor has unsaved changes, or a failed action's notice is showing.
  * @param {string} origin
  */
 export function moveToNode(origin) {
@@ -25,7 +25,7 @@ export function moveToNode(origin) {
   const [first, ...others] = letters.toSorted((a, b) => Number(b === state.letter) - Number(a === state.letter)).map(storable);
   const url = `${origin}/#/carry/${[first ? JSON.stringify(first) : '', portableLink(), JSON.stringify(others)].map(encodeURIComponent).join('/')}`;
   // Every request that fails asks for the move, and a second one would replace the URL that has the drafts.
-  if (isMoving || url.length > MAX_URL_LENGTH || document.querySelector('[data-unsaved]')) {
+  if (isMoving || url.length > MAX_URL_LENGTH || state.failures?.length || document.querySelector('[data-unsaved]')) {
     return;
   }
   isMoving = true;

@@ -19,7 +19,7 @@ import {askWhenToReturn} from './snooze.js';
 function step(/** @type {number} */ rows, isExtending = false) {
   const {list, thread} = state;
   const at = placeOf(here().thread || state.cursor);
-  const next = Math.max(0, Math.min(list.total - 1, at < 0 ? 0 : at + rows));
+  const next = Math.max(0, Math.min(list.total - 1, at < 0 ? (list.cursorPlace ?? 0) + Math.min(0, rows) : at + rows));
   const row = list.rows[next];
   if (row) {
     // Else Enter would activate the row that was last clicked, not the highlighted one.
@@ -45,9 +45,10 @@ const onMeant = (/** @type {(rows: Row[]) => unknown} */ run) => async () => run
 
 /** Runs with the last open message of the conversation, else with the last one of the highlighted row. */
 const answered = (/** @type {(letter: any) => unknown} */ run) => async () => {
-  const listed = highlighted()?.mails.findLast((mail) => !mail.keywords.$draft);
-  const opened = state.thread?.mails.findLast((/** @type {Row['mail']} */ mail) => state.thread.opened.has(mail.id) && mail.bodyValues);
-  const letter = opened ?? (listed && (await wholeMails([listed.id], listed.accountId))[0]);
+  const {mails = [], opened} = state.thread ?? {};
+  const last = (/** @type {Row['mails']} */ some) => some.findLast((mail) => !mail.keywords.$draft);
+  const mail = last(mails.filter((/** @type {Row['mail']} */ {id}) => opened.has(id))) ?? last(highlighted()?.mails ?? []);
+  const letter = mail && (mail.bodyValues ? mail : (await wholeMails([mail.id], mail.accountId))[0]);
   letter && run(letter);
 };
 
@@ -104,7 +105,7 @@ const KEYS = {
   V: onMeant((rows) => askWhere(rows, true)),
   m: onMeant(actions.toggleSeen),
   s: onMeant(actions.toggleStar),
-  z: () => state.notice?.run && takeBack(),
+  z: takeBack,
   '/': () => /** @type {HTMLElement | null} */ (document.querySelector('.search input'))?.focus(),
   '?': () => change({isHelpOpen: true}),
   gi: () => go(folderLink(folderOf('inbox').id)),

@@ -5,6 +5,7 @@ import {account, allOf, ask, batchSize, batches, browse, call, from} from './jma
 import {folderOf} from './mailboxes.js';
 import {here} from './place.js';
 import {discardFolders, matchesAmong, scopeHere} from './scope.js';
+import {t} from './texts.js';
 
 /**
  * @typedef {object} Mail as RFC 8621 4.1 has it, what of it is asked for
@@ -31,6 +32,7 @@ import {discardFolders, matchesAmong, scopeHere} from './scope.js';
  * @typedef {object} List
  * @property {string} key folder or search
  * @property {number} total
+ * @property {number=} cursorPlace where the highlighted row was when the list last had it
  * @property {(Row | undefined)[]} rows by their places; only what was seen is there
  */
 
@@ -154,7 +156,7 @@ export async function loadRows(count, first) {
       ['Email/query', {...query, anchor: (rows.at(-1) ?? first)?.mail.id, anchorOffset: rows.length ? 1 : 0, limit}],
       ['Email/get', {accountId, '#ids': from(0, 'Email/query', '/ids'), properties: OF_OTHERS}],
       ['Thread/get', {accountId, '#ids': from(1, 'Email/get', '/list/*/threadId')}],
-    );
+    ).catch((failure) => Promise.reject(failure.type === 'anchorNotFound' ? new Error(t('listChanged')) : failure));
     rows.push(...(await rowsFor(scope, ids, threads.list, mails.list, ask)).flatMap((row) => row ?? []));
     hasMore = ids.length === limit;
   }
@@ -175,6 +177,13 @@ async function completed(accountId, threads, loaded, properties, send) {
   const missing = batches(threads.flatMap((thread) => thread.emailIds).filter((id) => !loadedIds.has(id)));
   const rest = await Promise.all(missing.map(async (ids) => allOf(await send(['Email/get', {accountId, ids, properties}]))[0].list));
   return new Map([...loaded, ...rest.flat()].map((mail) => [mail.id, remember(accountId, mail)]));
+}
+
+/** Brings messages of one account up to date, and returns the ids of those that are gone. */
+export async function reloadMails(/** @type {Mail[]} */ mails) {
+  const emailIds = mails.map(({id}) => id);
+  const found = await completed(mails[0].accountId, [{emailIds}], [], OF_OTHERS, ask);
+  return new Set(emailIds.filter((id) => !found.has(id)));
 }
 
 /**
@@ -242,9 +251,10 @@ export async function isBehind() {
 
 function place(/** @type {number} */ first, /** @type {number} */ total, /** @type {(Row | undefined)[]} */ loaded, /** @type {{emailId: string, preview: string | null}[]} */ snippets) {
   const rows = state.list.rows.slice();
+  const at = rows.findIndex((/** @type {Row | undefined} */ row) => row?.id === state.cursor);
   rows.length = total;
   loaded.forEach((row, index) => (rows[first + index] = row && {...row, snippet: snippets.find((each) => each.emailId === row.mail.id)?.preview}));
-  change({list: {...state.list, total, rows}, listTrouble: ''});
+  change({list: {...state.list, total, rows, cursorPlace: at < 0 ? state.list.cursorPlace : at}, listTrouble: ''});
 }
 
 /** Loads all that is read of mails. @returns {Promise<any[]>} */
@@ -344,7 +354,7 @@ export async function openThread(isRefresh = false) {
   const letters = mails.filter((mail) => !mail.keywords.$draft && (!isNarrow || meant.has(mail.id)));
   const before = new Set(state.thread.mails.map((/** @type {Mail} */ mail) => mail.id));
   const fresh = letters.filter((mail, index) => !before.has(mail.id) && (!mail.keywords.$seen || index === letters.length - 1)).slice(-MAX_OPENED);
-  change({thread: {...state.thread, mails, meant, isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map(({id}) => id)])}});
+  change({thread: {...state.thread, mails, meant, trouble: '', isGone: !mails.length, opened: new Set([...state.thread.opened, ...fresh.map(({id}) => id)])}});
   await readOpened();
 }
 

@@ -23,11 +23,11 @@ import {listView, rowsPerScreen, seen} from './list.js';
 import {completeLogout, forgetLogout} from './logout.js';
 import {folderOf, loadFolders} from './mailboxes.js';
 import {UNKNOWN, ensure, isBehind, openList, openThread, refreshList} from './mails.js';
-import {folderLink, go, here, hideSearchWords} from './place.js';
-import {checkConnection, isOffline, markUnreachable} from './reach.js';
+import {folderLink, go, here, hideSearchWords, threadLink} from './place.js';
+import {checkConnection, isOffline, markUnreachable, reasonOf} from './reach.js';
 import {prepare} from './sanitize.js';
 import {enterSection, openSection, sectionView} from './sections.js';
-import {pruneSelection} from './selection.js';
+import {refreshSelection} from './selection.js';
 import {loadShared, noteChange} from './sharing/accounts.js';
 import {loadSnoozes} from './snooze.js';
 import {NOTIFICATIONS_CHOICE, TRUSTED_SENDERS, claimStorage, eraseLoginData, isStorageOf, wantsOfflineMail} from './storage.js';
@@ -57,7 +57,7 @@ function view(/** @type {any} */ all) {
     ? doorView(all)
     : html`<div class="house ${thread ? 'reads' : ''} ${isSettings ? 'sets' : ''}">
         ${foldersView(all)}
-        ${section ? sectionView() : isSettings ? settings?.settingsView(all) : html`${listView({...all, list: all.list ?? UNKNOWN})}${(all.thread && reader?.conversationView(all)) || noConversationView()}`}
+        ${section ? sectionView() : isSettings ? settings?.settingsView(all) : html`${listView({...all, list: all.list ?? UNKNOWN})}${all.thread?.trouble && !(reader && all.isAlone) ? troubleView(all.thread.trouble) : (all.thread && reader?.conversationView(all)) || noConversationView()}`}
         ${composer?.composeView(all)}
       </div>
       <button class="first float" aria-label=${t('write')} ?hidden=${Boolean(all.letter || thread || isSettings || section || isSupport())} @click=${() => write()}>${icon('write')}</button>`;
@@ -65,6 +65,9 @@ function view(/** @type {any} */ all) {
 }
 
 const noConversationView = () => html`<main class="conversation none"><p class="soft">${t('chooseOne')}<br><span class="small">${t('keysHint')}</span></p></main>`;
+
+const troubleView = (/** @type {string} */ text) => html`<main class="conversation" tabindex="0"><p class="wrong pad" role="alert">${text}</p>
+  <p class="line pad"><button @click=${() => go(threadLink(''))}>${t('back')}</button><button @click=${() => showThread(true)}>${t('retry')}</button></p></main>`;
 
 const unreachableView = () => html`<div class="stage"><main class="door"><form>
   <h1 class="mark">${brandView()}</h1><p role="status">${t('alone')} ${t('reconnecting')}</p>
@@ -140,12 +143,25 @@ async function arrive() {
   } else {
     change();
     // The first list comes on top of the page's own files, so it has only the rows that show.
-    await Promise.all([openList(state.list ? undefined : rowsPerScreen()), Promise.all([here().thread && loadReader(), openThread()]).then(() => reader?.scrollToUnread())]);
+    await Promise.all([openList(state.list ? undefined : rowsPerScreen()), showThread()]);
     if (state.thread?.mails.length) {
       await reader?.sawThread();
     }
     if (state.hasWoken) {
       loadSnoozes().catch(() => {});
+    }
+  }
+}
+
+async function showThread(isRetry = false) {
+  const {thread} = here();
+  try {
+    await Promise.all([thread && loadReader(), openThread(isRetry)]);
+    await reader?.scrollToUnread();
+  } catch (failure) {
+    // Once its messages are listed, each says for itself that it is missing.
+    if (state.thread?.id === thread && !(reader && state.thread.mails.length)) {
+      change({thread: {...state.thread, trouble: reasonOf(/** @type {Error} */ (failure))}});
     }
   }
 }
@@ -345,7 +361,7 @@ async function refresh() {
     }
     await Promise.all([...shown, openSection()?.refresh(), loadShared(), loadScheduled().catch(() => {})]);
     checkOpenDraft();
-    state.list && pruneSelection();
+    state.list && refreshSelection().catch(() => {});
     loadSnoozes().catch(() => {});
     loadAccountStatus();
   } finally {

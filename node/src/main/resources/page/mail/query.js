@@ -106,7 +106,9 @@ export function filterOf(text, options) {
   function term([all, minus, name = '', quoted, plain = ''], isNegated) {
     const value = quoted ?? plain;
     const operator = (name || (/^(\w+):$/.exec(plain)?.[1] ?? '')).toLowerCase();
-    const found = Object.hasOwn(WORDS, operator) ? name && value && WORDS[operator](value, options) : {text: value};
+    // Without quotes, the server finds the words in any order (RFC 8621 4.4.1).
+    const words = /\s/.test(value) && !REASONS[operator] ? JSON.stringify(value.replace(/\s+/g, ' ')) : value;
+    const found = Object.hasOwn(WORDS, operator) ? name && value && WORDS[operator](words, options) : {text: words};
     if (!found) {
       throw new BadSearch(REASONS[operator] ?? 'badSearchTerm', all);
     }

@@ -3,7 +3,8 @@ import {notify} from '../parts/notice.js';
 import {change, state} from '../parts/state.js';
 import {whileBusy} from './bulk.js';
 import {ON_METADATA, evaluate} from './filter.js';
-import {loadRows} from './mails.js';
+import {batchSize} from './jmap.js';
+import {loadRows, reloadMails} from './mails.js';
 import {t} from './texts.js';
 
 /** @typedef {import('./mails.js').Row} Row */
@@ -11,7 +12,7 @@ import {t} from './texts.js';
 /** Where a range begins: the row that was last clicked without Shift. */
 let anchor = {key: '', row: /** @type {Row | undefined} */ (undefined), place: 0};
 
-/** The ranges that are being loaded. @type {Promise<unknown> | undefined} */
+/** The ranges that are being loaded. @type {{done: Promise<unknown>, isCurrent: () => boolean} | undefined} */
 let loading;
 
 /** Counts how often the selection was cleared, which also drops a range that is being loaded. */
@@ -47,18 +48,34 @@ export function selectNone() {
 }
 
 /** Deselects what the list no longer has, such as a starred conversation that has lost its star. */
-export function pruneSelection() {
-  const isListed = (/** @type {Row} */ {mails, scope}) => mails.some((mail) => evaluate(scope.filter, mail, ON_METADATA) !== false);
+export function pruneSelection(/** @type {Set<string>} */ gone = new Set()) {
+  const isListed = (/** @type {Row} */ {mails, scope}) => mails.some((mail) => !gone.has(mail.id) && evaluate(scope.filter, mail, ON_METADATA) !== false);
   change({chosen: new Map([...state.chosen].filter(([id, row]) => isListed(row) || isListed(state.list.rows[placeOf(id)] ?? row)))});
 }
 
+/** Also finds out what others have done to selected rows that are out of view, unless these are many. */
+export async function refreshSelection() {
+  const shown = new Set(state.list.rows.filter(Boolean).map((/** @type {Row} */ row) => row.id));
+  const mails = [...state.chosen.values()].filter((row) => !shown.has(row.id)).flatMap((row) => row.mails);
+  const gone = mails.length && mails.length <= batchSize() ? await reloadMails(mails) : undefined;
+  state.list && pruneSelection(gone);
+}
+
+/** Whether an action waits for a range. */
+let isWaiting = false;
+
 /** The selected rows, once a range has been loaded; none if that failed, or the user has gone on meanwhile. @returns {Promise<Row[]>} */
 export async function selectedRows() {
-  const [key, begun] = [state.list.key, generation];
-  if (loading) {
-    await whileBusy(loading);
+  const [key, begun, anchorBefore] = [state.list.key, generation, anchor];
+  if (isWaiting) {
+    return [];
   }
-  if (state.list?.key !== key || generation !== begun) {
+  if (loading?.isCurrent()) {
+    isWaiting = true;
+    await whileBusy(loading.done);
+    isWaiting = false;
+  }
+  if (state.list?.key !== key || generation !== begun || anchor !== anchorBefore) {
     state.notice || notify(t('notDone', t('listChanged')));
     return [];
   }
@@ -88,10 +105,10 @@ function selectRange(first, last, ends) {
       }
     }).catch((refusal) => {
       selectNone();
-      notify(t('notDone', refusal.type === 'anchorNotFound' ? t('listChanged') : refusal.message));
+      notify(t('notDone', refusal.message));
     });
-    /** @type {Promise<unknown>} */
-    const all = Promise.all([loading, loaded]).then(() => loading === all && (loading = undefined));
+    const all = {done: Promise.all([loading?.isCurrent() && loading.done, loaded]), isCurrent};
     loading = all;
+    all.done.then(() => loading === all && (loading = undefined));
   }
 }

@@ -35,7 +35,7 @@ export function askWhenToReturn(/** @type {Row[]} */ conversations) {
   const rows = conversations
     .map((row) => ({...row, mails: row.mails.filter((mail) => !copiesOf(mail, row.scope.filter).some((id) => excludedFolders().includes(id)))}))
     .filter((row) => row.mails.length);
-  if (conversations.length && !rows.length && maySnooze()) {
+  if (conversations.length && !rows.length) {
     notify(t('notSnoozed'));
   } else if (rows.length && maySnooze()) {
     begin({
@@ -97,8 +97,17 @@ async function snooze(/** @type {Row[]} */ rows, /** @type {Date} */ time) {
     throw new Error(t('badSnoozeTime'));
   }
   const until = time.toISOString().replace(/\.\d+/, '');
-  for (const batch of batches(rows.flatMap((row) => row.mails))) {
-    await set('Snooze', {create: Object.fromEntries(batch.map(({id}) => [id, {emailId: id, until}]))});
+  const all = rows.flatMap((row) => row.mails);
+  try {
+    for (const batch of batches(all)) {
+      await set('Snooze', {create: Object.fromEntries(batch.map(({id}) => [id, {emailId: id, until}]))});
+    }
+  } catch (failure) {
+    // The times would count towards the account's limit until they are due.
+    for (const batch of batches(all.filter((mail) => !mail.mailboxIds[folderOf('snoozed')?.id]))) {
+      await call(['Snooze/set', {destroy: batch.map(({id}) => id)}]);
+    }
+    throw failure;
   }
   const text = t('snoozedUntil', longTime(until));
   const folder = await snoozedFolder();

@@ -26,11 +26,14 @@ export function notify(text, action, run, kind) {
   return notice;
 }
 
-/** Does what the notice offers, as its button does. */
-export function takeBack() {
-  const run = state.notice?.run;
-  change({notice: null});
-  run?.();
+/** Does what the latest notice offers, as its button does. */
+export const takeBack = () => follow(state.notice ?? state.failures?.at(-1));
+
+function follow(/** @type {Notice | undefined} */ notice) {
+  if (notice?.run) {
+    close(notice);
+    notice.run();
+  }
 }
 
 /** Says that something failed. No later notice replaces this one: it stays beside them until it is closed. */
@@ -42,7 +45,7 @@ function close(/** @type {Notice} */ notice) {
 
 const oneView = (/** @type {Notice} */ notice) => html`<div class="notice" aria-busy=${notice.kind === 'busy'}>
   <span>${notice.text}</span>
-  ${notice.action ? html`<button @click=${() => (close(notice), notice.run?.())}>${notice.action}</button>` : ''}
+  ${notice.action ? html`<button @click=${() => follow(notice)}>${notice.action}</button>` : ''}
   ${notice.kind === 'lasting' ? html`<button @click=${() => close(notice)}>OK</button>` : ''}
 </div>`;
 

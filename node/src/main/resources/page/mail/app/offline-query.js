@@ -5,7 +5,7 @@ import {ON_METADATA, evaluate} from '../filter.js';
 /** @typedef {import('../addresses.js').Address} Address */
 
 const folded = (/** @type {string} */ text) => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
-const has = (/** @type {string | null} */ text, /** @type {string} */ wanted) => folded(text ?? '').includes(folded(wanted));
+const has = (/** @type {string | null} */ text, /** @type {string} */ wanted) => folded(text ?? '').includes(folded(wanted.replace(/^"(.*)"$/, '$1')));
 const people = (/** @type {Address[] | null} */ all) => (all ?? []).map(({name, email}) => `${name ?? ''} ${email}`).join(' ');
 
 /** The conditions of RFC 8621 4.4.1 that a summary can decide. Text is looked for in the preview, not in the whole body. @type {Record<string, (email: Summary, value: any) => unknown>} */
