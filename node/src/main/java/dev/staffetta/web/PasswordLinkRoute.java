@@ -64,15 +64,13 @@ final class PasswordLinkRoute extends JmapRoute {
   }
 
   private CompletionStage<ObjectNode> describe(AccountId account) {
-    return context()
-        .access()
-        .secondFactors()
-        .status(account)
+    return links
+        .needsAppPassword(account)
         .thenApply(
-            status ->
+            needsAppPassword ->
                 JmapJson.object()
                     .put("address", account.address())
-                    .put("needsAppPassword", status.isEnabled()));
+                    .put("needsAppPassword", needsAppPassword));
   }
 
   private CompletionStage<HttpResponse> redeem(HttpRequest request) {

@@ -110,6 +110,13 @@ public final class PasswordLinks {
     return verify(token).thenApply(Verified::account);
   }
 
+  /**
+   * Whether the account of a link has a second factor, so that mail clients refuse its password.
+   */
+  public CompletionStage<Boolean> needsAppPassword(AccountId account) {
+    return credentials.of(account).thenApply(known -> known.logins().requiresSecondFactor());
+  }
+
   /** Sets the password and ends the link; refused as {@link #accountOf} is. */
   public CompletionStage<Void> redeem(String token, String password, InetAddress client) {
     return verify(token)
