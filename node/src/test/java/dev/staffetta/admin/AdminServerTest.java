@@ -414,9 +414,9 @@ class AdminServerTest {
   @Test
   void messagesOfTheQueueAreChanged() throws Exception {
     assertThat(call("POST", "/v1/queue/" + StubQueueAdmin.FIRST + "/hold", "").body())
-        .isEqualTo("{\"changed\":1,\"busy\":0,\"next\":null,\"silent\":0}");
+        .isEqualTo("{\"changed\":1,\"busy\":0,\"held\":0,\"next\":null,\"silent\":0}");
     assertThat(call("POST", "/v1/queue/bounce?domain=One.Example", "").body())
-        .isEqualTo("{\"changed\":2,\"busy\":0,\"next\":\"half\",\"silent\":0}");
+        .isEqualTo("{\"changed\":2,\"busy\":0,\"held\":0,\"next\":\"half\",\"silent\":0}");
     call("POST", "/v1/queue/retry?after=half", "");
     assertThat(queues.changes())
         .containsExactly(
@@ -428,7 +428,7 @@ class AdminServerTest {
   @Test
   void queuedMessagesAreCancelledBySubmitter() throws Exception {
     assertThat(call("POST", "/v1/queue/cancel?submitter=Thief@Example.com", "").body())
-        .isEqualTo("{\"changed\":2,\"busy\":0,\"next\":\"half\",\"silent\":0}");
+        .isEqualTo("{\"changed\":2,\"busy\":0,\"held\":0,\"next\":\"half\",\"silent\":0}");
     assertThat(queues.changes()).containsExactly("CANCEL OfSubmitter[account=thief@example.com]");
     assertThat(
             call("POST", "/v1/queue/hold?submitter=a@example.com&domain=one.example", "")

@@ -90,7 +90,7 @@ class HostileMessagesPageTest {
         .runLong(
             """
             const [ways, done] = arguments;
-            const letter = performance.getEntriesByType('resource').map(each => each.name).find(name => name.endsWith('/letter.js'));
+            const letter = new URL('letter.js', performance.getEntriesByType('resource').map(each => each.name).find(name => name.endsWith('/jmap.js'))).href;
             import(letter).then(async ({FRAME, SANDBOX}) => {
               await Promise.all(ways.map(async way => {
                 const frame = document.createElement('iframe');
