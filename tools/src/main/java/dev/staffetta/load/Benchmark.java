@@ -1,6 +1,7 @@
 package dev.staffetta.load;
 
 import dev.staffetta.client.ImapClient;
+import dev.staffetta.load.features.FeatureBenchmark;
 import dev.staffetta.load.network.DelayOptions;
 import dev.staffetta.load.network.Delays;
 import dev.staffetta.load.provider.ProviderOptions;
@@ -128,6 +129,18 @@ public final class Benchmark implements Callable<Integer> {
   private boolean comparesDav;
 
   @Option(
+      names = "--memory",
+      description =
+          "Measure only the memory of one node, at rest and after a burst; takes --baseline.")
+  private boolean measuresMemory;
+
+  @Option(
+      names = "--features",
+      description =
+          "Measure only the latency of each feature, for a small and a large customer; takes --baseline.")
+  private boolean timesFeatures;
+
+  @Option(
       names = "--store",
       description =
           "Measure only the store: fill one node with --gigabytes of realistic mail, kill"
@@ -168,7 +181,9 @@ public final class Benchmark implements Callable<Integer> {
               + " 0 skips that and the trained spam filters.")
   private int idleSeconds;
 
-  @Option(names = "--beside-postfix", description = "With --relay, compare with Postfix.")
+  @Option(
+      names = "--beside-postfix",
+      description = "With --relay, compare with Postfix and OpenDKIM.")
   private boolean besidePostfix;
 
   @Mixin private ComparisonOptions comparison;
@@ -247,6 +262,14 @@ public final class Benchmark implements Callable<Integer> {
       }
       return 0;
     }
+    if (measuresMemory || timesFeatures) {
+      boolean isServed = measureNode(ServerProcess.repository(), "staffetta");
+      if (comparison.baseline().isPresent()) {
+        print("baseline", comparison.baseline().get().toString());
+        isServed &= measureNode(comparison.baseline().get(), "baseline");
+      }
+      return isServed ? 0 : 1;
+    }
     if (comparesDav) {
       new DavBenchmark(
               data().toAbsolutePath(),
@@ -322,6 +345,16 @@ public final class Benchmark implements Callable<Integer> {
             javaOptions,
             Benchmark::print)
         .run(selectingClients, accounts, givenMessages.orElse(32_768));
+  }
+
+  /** Returns whether the node has served all requests. */
+  private boolean measureNode(Path program, String name) throws Exception {
+    Path data = data().toAbsolutePath().resolve(name);
+    if (measuresMemory) {
+      new MemoryBenchmark(program, data.resolve("memory"), javaOptions, Benchmark::print).run();
+    }
+    return !timesFeatures
+        || new FeatureBenchmark(program, data.resolve("features"), javaOptions).run();
   }
 
   private void compare() throws Exception {

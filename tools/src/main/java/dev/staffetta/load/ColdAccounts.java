@@ -36,6 +36,11 @@ record ColdAccounts(Operation operation, List<String> accounts, int messagesEach
     POLL
   }
 
+  @Override
+  public List<String> coldAccounts() {
+    return accounts;
+  }
+
   /** Fills the accounts, unless an earlier row has. */
   @Override
   public void prepare(ComparedServer server) throws Exception {
@@ -64,7 +69,7 @@ record ColdAccounts(Operation operation, List<String> accounts, int messagesEach
     return servers.alternate(timing, (server, round) -> repeat(server, timing.round()));
   }
 
-  private Round repeat(ComparedServer server, Duration duration) throws Exception {
+  Round repeat(ComparedServer server, Duration duration) throws Exception {
     List<Round> passes = new ArrayList<>();
     Round.Meter meter = new Round.Meter(server);
     do {
@@ -73,7 +78,7 @@ record ColdAccounts(Operation operation, List<String> accounts, int messagesEach
     return Round.sum(passes);
   }
 
-  private Round visitAll(ComparedServer server) throws Exception {
+  Round visitAll(ComparedServer server) throws Exception {
     Round.Meter meter = new Round.Meter(server);
     Latencies latencies = operation == Operation.POLL ? poll(server) : deliver(server);
     server.awaitEmptyQueue();

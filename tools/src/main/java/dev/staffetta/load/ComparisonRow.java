@@ -82,14 +82,13 @@ record ComparisonRow(String name, String description, Procedure procedure) {
   /** The accounts that the cold ones of these rows use. */
   static List<String> coldAccountsOf(List<ComparisonRow> rows) {
     return rows.stream()
-        .filter(ComparisonRow::isCold)
-        .flatMap(row -> ((ColdAccounts) row.procedure()).accounts().stream())
+        .flatMap(row -> row.procedure().coldAccounts().stream())
         .distinct()
         .toList();
   }
 
   boolean isCold() {
-    return procedure instanceof ColdAccounts;
+    return !procedure.coldAccounts().isEmpty();
   }
 
   private boolean isNamed(String given) {
@@ -199,6 +198,14 @@ record ComparisonRow(String name, String description, Procedure procedure) {
               "aged-deliver-" + size,
               "a 4 KB message to" + inboxes,
               new ColdAccounts(Operation.DELIVER, accounts, size)));
+      rows.add(
+          new ComparisonRow(
+              "untouched-poll-" + size,
+              "a phone's poll of each of %d inboxes of %d messages, unused since a restart"
+                  .formatted(3 * count, size),
+              new UntouchedAccounts(
+                  new ColdAccounts(Operation.POLL, accounts, size),
+                  BenchmarkAccounts.prefixed("untouched" + size + "-", 3 * count))));
     }
     return rows;
   }

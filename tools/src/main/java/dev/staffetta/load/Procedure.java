@@ -19,6 +19,11 @@ interface Procedure {
   /** Brings a server to where the row can begin; not measured. Called for all servers at once. */
   default void prepare(ComparedServer server) throws Exception {}
 
+  /** Its accounts, if it needs a server with {@link ColdAccounts#SETTINGS}. */
+  default List<String> coldAccounts() {
+    return List.of();
+  }
+
   /** Returns the rounds of each server, in the order of the servers. */
   List<List<Round>> measure(ComparedServers servers, Timing timing) throws Exception;
 }

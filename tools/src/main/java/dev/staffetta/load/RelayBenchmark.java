@@ -87,6 +87,9 @@ final class RelayBenchmark {
     long began = System.nanoTime();
     SmtpLoad.Measured submitted = RelayLoad.submit(server, to, messages, connections, bodyBytes);
     long peak = awaitAll(server, to, messages);
+    if (to.signedCopies() < messages) {
+      throw new IOException(server.name() + " has not signed all messages");
+    }
     double seconds = (to.lastNanos() - began) / 1e9;
     double cpu = (double) (server.cpuMillis() - cpuBefore) / messages;
     out.accept(server.name() + ", accepted", submitted.toString());
