@@ -28,12 +28,20 @@ class LauncherTest {
 
   @Test
   void aCpuLimitOfTwoGetsTheOptionsOfASmallMachine() throws Exception {
-    assertThat(options(2, "")).contains(SMALL_MACHINE_OPTIONS);
+    assertThat(options(2, "-Xmx512m")).contains(SMALL_MACHINE_OPTIONS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-Xmx513m", "-Xmx256m -XX:+UseG1GC"})
+  void g1GetsTheOptionsWithWhichTheNodeTrimsItsHeap(String javaOptions) throws Exception {
+    assertThat(options(2, javaOptions))
+        .contains("-XX:+UseG1GC", "-XX:+ExplicitGCInvokesConcurrent")
+        .doesNotContain("-XX:+UseSerialGC");
   }
 
   @Test
   void aHigherCpuLimitDoesNotGetTheOptionsOfASmallMachine() throws Exception {
-    assertThat(options(12, "")).contains("serve").doesNotContain(SMALL_MACHINE_OPTIONS);
+    assertThat(options(12, "-Xmx512m")).contains("serve").doesNotContain(SMALL_MACHINE_OPTIONS);
   }
 
   @Test
@@ -53,7 +61,7 @@ class LauncherTest {
 
   @Test
   void theOperatorsProcessorCountOverridesTheLimit() throws Exception {
-    assertThat(options(12, "-Xss1m -XX:ActiveProcessorCount=1")).contains(SMALL_MACHINE_OPTIONS);
+    assertThat(options(12, "-Xmx512m -XX:ActiveProcessorCount=1")).contains(SMALL_MACHINE_OPTIONS);
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import dev.staffetta.config.InvalidSettingsException;
 import dev.staffetta.config.NodeSettings;
 import dev.staffetta.config.Settings;
 import dev.staffetta.config.SettingsLoader;
+import dev.staffetta.core.memory.HeapTrimmer;
 import dev.staffetta.core.memory.MemoryBudget;
 import dev.staffetta.net.listen.Listeners;
 import dev.staffetta.node.JsonLogEncoder;
@@ -18,6 +19,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -63,6 +65,7 @@ public final class ServeCommand extends CommandSupport implements Callable<Integ
       DemoAccounts.markPending(settings.node().dataDirectory());
     }
     MemoryBudget.node().followLiveHeap();
+    HeapTrimmer.start(Duration.ofSeconds(30));
     Node node = Node.begin(settings);
     return new GracefulShutdown().run(() -> run(node, settings), node::stop);
   }
