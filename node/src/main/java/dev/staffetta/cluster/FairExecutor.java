@@ -3,6 +3,7 @@ package dev.staffetta.cluster;
 import com.typesafe.config.Config;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
@@ -14,7 +15,11 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
  * A fork-join pool with a thread for each CPU, in which work from other threads gets its turn.
  *
  * <p>In the JDK's pool, a thread looks for such work only when its own queue is empty. Busy actors
- * would so keep out sockets, timers and the store's replies. Pekko creates this class by its name.
+ * would so keep out sockets, timers and the store's replies.
+ *
+ * <p>A task usually hands its work to one other task, and ends. That one then runs on the same
+ * thread, because waking another costs more than most tasks do. Pekko creates this class by its
+ * name.
  */
 public final class FairExecutor extends ExecutorServiceConfigurator {
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -29,7 +34,7 @@ public final class FairExecutor extends ExecutorServiceConfigurator {
     return () -> new Pool(named.withName(named.name() + "-" + id));
   }
 
-  private static final class Pool extends ForkJoinPool {
+  static final class Pool extends ForkJoinPool {
     private volatile long lastPollNanos = System.nanoTime();
 
     Pool(ForkJoinWorkerThreadFactory threads) {
@@ -38,14 +43,44 @@ public final class FairExecutor extends ExecutorServiceConfigurator {
 
     @Override
     public void execute(Runnable task) {
-      if (ForkJoinTask.getPool() == this
-          && System.nanoTime() - lastPollNanos > POLL_INTERVAL_NANOS) {
+      if (ForkJoinTask.getPool() != this) {
+        super.execute(task);
+        return;
+      }
+      if (System.nanoTime() - lastPollNanos > POLL_INTERVAL_NANOS) {
         lastPollNanos = System.nanoTime();
         for (ForkJoinTask<?> next = pollSubmission(); next != null; next = pollSubmission()) {
-          super.execute(next);
+          queueOnThisThread(next);
         }
       }
-      super.execute(task);
+      queueOnThisThread(
+          task instanceof ForkJoinTask<?> actor
+              ? actor
+              : ForkJoinTask.adapt(() -> runReporting(task)));
+    }
+
+    private void queueOnThisThread(ForkJoinTask<?> task) {
+      boolean isSecond = ForkJoinTask.getQueuedTaskCount() == 1;
+      var _ = lazySubmit(task);
+      if (isSecond && getActiveThreadCount() < getParallelism()) {
+        // Wakes a thread, which then finds this one's queue, and wakes further ones as needed.
+        try {
+          var _ = externalSubmit(ForkJoinTask.adapt(() -> {}));
+        } catch (RejectedExecutionException _) {
+          // The pool is shutting down, and this thread still runs its own queue.
+        }
+      }
+    }
+
+    /** An adapted task would keep its failure to itself, and Pekko must see a fatal one. */
+    private static void runReporting(Runnable task) {
+      try {
+        task.run();
+      } catch (Throwable failure) {
+        Thread.currentThread()
+            .getUncaughtExceptionHandler()
+            .uncaughtException(Thread.currentThread(), failure);
+      }
     }
   }
 }
