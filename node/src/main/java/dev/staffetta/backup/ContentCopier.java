@@ -147,6 +147,7 @@ final class ContentCopier {
           ContentsRequest.newBuilder()
               .setPartition(partition)
               .setPartitions(run.partitions())
+              .setAcceptsChunks(true)
               .addAllSlices(pendingSlices)
               .build();
       ContentsReply reply = Blocking.retry(() -> run.source().contents(request));
@@ -173,7 +174,12 @@ final class ContentCopier {
     }
     contentState = contentState == SliceData.State.READ ? data.getState() : contentState;
     if (contentState == SliceData.State.READ) {
-      packs.writeFrame(slice.getId(), data.getData());
+      if (data.getChunksCount() == 0) {
+        packs.writeFrame(slice.getId(), data.getData());
+      }
+      data.getChunksList()
+          .forEach(
+              chunk -> packs.copyFrame(slice.getId(), chunk.getPayload(), chunk.getIsCompressed()));
     }
     run.progress().advance(slice.getLength());
     SavedContent content = Protos.content(pendingRows.getFirst());

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /** Runs a task for each partition on a few threads. The first failure stops the others. */
 public final class PartitionWorkers {
-  public static final int THREADS =
-      Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors()));
+  /** At least the three partitions of a new cluster, or the last would run alone. */
+  public static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 3, 4);
 
   private static final int MAX_CONCURRENT_REQUESTS = 32;
   private static final int MIN_REQUESTS_PER_THREAD = 8;

@@ -104,7 +104,7 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
     }
   }
 
-  /** Reads a chunk without decompressing it; empty if it is missing or damaged on this replica. */
+  /** Reads a chunk in its compressed form; empty if it is missing or damaged on this replica. */
   public Optional<CompressedValue> storedChunk(byte[] key) {
     try (VolumeReaper.Pin pin = volumeSet.reaper().pin()) {
       return volumeSet
@@ -112,6 +112,7 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
           .inline(levelDatabase, key)
           .map(value -> ChunkRecord.of(key, value))
           .or(() -> ChunkIndex.pointer(levelDatabase, key).flatMap(volumeSet.reader()::record))
+          .filter(record -> record.value().isPresent())
           .flatMap(ChunkRecord::compressedValue);
     }
   }

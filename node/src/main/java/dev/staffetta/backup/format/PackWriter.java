@@ -91,7 +91,7 @@ public final class PackWriter implements AutoCloseable {
   }
 
   /** Like {@link #writeFrame}, for a Zstandard frame, or for data that does not compress. */
-  void copyFrame(ByteString label, ByteString data, boolean isCompressed) {
+  public void copyFrame(ByteString label, ByteString data, boolean isCompressed) {
     byte[] encoded = new byte[1 + data.size()];
     encoded[0] = isCompressed ? Frames.ZSTD : Frames.RAW;
     data.copyTo(encoded, 1);

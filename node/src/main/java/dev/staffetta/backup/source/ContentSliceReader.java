@@ -14,13 +14,14 @@ import dev.staffetta.store.content.proto.StoredContent;
 import dev.staffetta.store.encryption.MissingKeyException;
 import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.leveldb.ClosedReplicaException;
+import dev.staffetta.store.proto.CompressedValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Reads message bytes from this node's replica, or from the leader if they are not here. */
-record ContentSliceReader(Store store, int partition) {
+record ContentSliceReader(Store store, int partition, boolean acceptsChunks) {
   private static final int CHUNKS_PER_REQUEST = 8;
   private static final SliceData DELETED =
       SliceData.newBuilder().setState(SliceData.State.DELETED).build();
@@ -31,7 +32,10 @@ record ContentSliceReader(Store store, int partition) {
     if (store.hasReplica(partition)) {
       try {
         SliceData local =
-            read(slice, keys -> keys.stream().map(store.reader(partition)::get).toList());
+            read(
+                slice,
+                keys -> keys.stream().map(store.reader(partition)::get).toList(),
+                acceptsChunks);
         if (local.getState() == SliceData.State.READ) {
           return local;
         }
@@ -44,7 +48,7 @@ record ContentSliceReader(Store store, int partition) {
       }
     }
     // This replica may lag, so only the leader can say that something is gone.
-    return read(slice, this::readAtLeader);
+    return read(slice, this::readAtLeader, false);
   }
 
   private List<Optional<byte[]>> readAtLeader(List<byte[]> keys) {
@@ -53,8 +57,10 @@ record ContentSliceReader(Store store, int partition) {
         .toList();
   }
 
-  private static SliceData read(
-      ContentSlice slice, Function<List<byte[]>, List<Optional<byte[]>>> values) {
+  private SliceData read(
+      ContentSlice slice,
+      Function<List<byte[]>, List<Optional<byte[]>>> values,
+      boolean prefersChunks) {
     ContentId id = Protos.contentId(slice.getId());
     List<byte[]> headKey = List.of(StoreKeys.content(id));
     Optional<byte[]> stored = values.apply(headKey).get(0);
@@ -72,6 +78,14 @@ record ContentSliceReader(Store store, int partition) {
     for (long number = slice.getOffset() / chunkBytes; number * chunkBytes < end; number++) {
       keys.add(StoreKeys.chunk(id, (int) number));
     }
+    SliceData.Builder read =
+        SliceData.newBuilder()
+            .setSummary(slice.getOffset() == 0 ? head.getSummary() : ByteString.EMPTY);
+    if (prefersChunks
+        && slice.getOffset() % chunkBytes == 0
+        && addStoredChunks(keys, slice.getLength(), read)) {
+      return read.build();
+    }
     List<ByteString> chunks =
         values.apply(keys).stream()
             .flatMap(Optional::stream)
@@ -82,9 +96,22 @@ record ContentSliceReader(Store store, int partition) {
     if (chunks.size() < keys.size() || data.size() < skip + slice.getLength()) {
       return values.apply(headKey).get(0).isEmpty() ? DELETED : DAMAGED;
     }
-    return SliceData.newBuilder()
-        .setSummary(slice.getOffset() == 0 ? head.getSummary() : ByteString.EMPTY)
-        .setData(data.substring(skip, skip + slice.getLength()))
-        .build();
+    return read.setData(data.substring(skip, skip + slice.getLength())).build();
+  }
+
+  /** Adds the chunks as they are compressed, if all are here and have exactly this many bytes. */
+  private boolean addStoredChunks(List<byte[]> keys, int length, SliceData.Builder read) {
+    List<CompressedValue> stored =
+        keys.stream().flatMap(key -> store.storedChunk(partition, key).stream()).toList();
+    if (stored.size() < keys.size()
+        || stored.stream().mapToLong(CompressedValue::getLength).sum() != length) {
+      return false;
+    }
+    for (CompressedValue chunk : stored) {
+      read.addChunksBuilder()
+          .setPayload(chunk.getPayload())
+          .setIsCompressed(chunk.getPayload().size() != chunk.getLength());
+    }
+    return true;
   }
 }

@@ -201,14 +201,16 @@ public final class NodeBackupSource implements BackupSource, AutoCloseable {
 
   /** A message that has left its partition may have gone to one that was split off from it. */
   private SliceData read(ContentsRequest request, ContentSlice slice) {
-    SliceData data = new ContentSliceReader(store, request.getPartition()).read(slice);
+    SliceData data =
+        new ContentSliceReader(store, request.getPartition(), request.getAcceptsChunks())
+            .read(slice);
     PartitionLayout layout = store.layout();
     int exported = Math.max(request.getPartitions(), layout.initial());
     for (int child = exported;
         child < layout.count() && data.getState() == SliceData.State.DELETED;
         child++) {
       if (Layouts.ancestor(layout, child, exported) == request.getPartition()) {
-        data = new ContentSliceReader(store, child).read(slice);
+        data = new ContentSliceReader(store, child, request.getAcceptsChunks()).read(slice);
       }
     }
     return data;

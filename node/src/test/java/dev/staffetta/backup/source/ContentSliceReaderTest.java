@@ -2,6 +2,7 @@ package dev.staffetta.backup.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.luben.zstd.Zstd;
 import dev.staffetta.backup.format.Protos;
 import dev.staffetta.backup.proto.ContentSlice;
 import dev.staffetta.backup.proto.SliceData;
@@ -17,22 +18,26 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads present, missing and damaged messages from the real store. */
 class ContentSliceReaderTest {
-  @Test
-  void aDamagedMessageIsDistinguishedFromADeletedOneAndOthersStayReadable(@TempDir Path directory)
-      throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedMessageIsDistinguishedFromADeletedOneAndOthersStayReadable(
+      boolean acceptsChunks, @TempDir Path directory) throws Exception {
     StoreSettings settings = SettingsLoader.parse("staffetta.store.partitions = 1").store();
     try (Store store = Store.at(directory, settings, ForkJoinPool.commonPool()).open()) {
       Random random = new Random(1);
-      ContentSlice small = write(store, RealisticMail.message(random, 3_000));
+      byte[] text = RealisticMail.message(random, 3_000);
+      ContentSlice small = write(store, text);
       ContentSlice large = write(store, RealisticMail.message(random, 200_000));
       Path volume;
       try (Stream<Path> files = Files.walk(directory)) {
@@ -42,10 +47,18 @@ class ContentSliceReaderTest {
       bytes[50_000] ^= 1;
       Files.write(volume, bytes, StandardOpenOption.WRITE);
 
-      ContentSliceReader reader = new ContentSliceReader(store, 0);
+      ContentSliceReader reader = new ContentSliceReader(store, 0, acceptsChunks);
 
       assertThat(reader.read(large).getState()).isEqualTo(SliceData.State.DAMAGED);
-      assertThat(reader.read(small).getData().size()).isEqualTo(small.getLength());
+      SliceData read = reader.read(small);
+      assertThat(
+              acceptsChunks
+                  ? Zstd.decompress(read.getChunks(0).getPayload().toByteArray(), text.length)
+                  : read.getData().toByteArray())
+          .isEqualTo(text);
+      // A part of a chunk cannot be sent in its stored form.
+      assertThat(reader.read(small.toBuilder().setLength(100).build()).getData().toByteArray())
+          .isEqualTo(Arrays.copyOf(text, 100));
       assertThat(
               reader
                   .read(small.toBuilder().setId(Protos.key(ContentId.random())).build())
