@@ -9,6 +9,7 @@ import dev.staffetta.node.cli.account.AbuseCommand;
 import dev.staffetta.node.cli.account.AccountCommands;
 import dev.staffetta.node.cli.backup.BackupCommand;
 import dev.staffetta.node.cli.backup.RestoreCommand;
+import dev.staffetta.node.cli.client.AdminClient;
 import dev.staffetta.node.cli.client.CommandFailedException;
 import dev.staffetta.node.cli.cluster.EncryptionCommand;
 import dev.staffetta.node.cli.cluster.JobCommand;
@@ -116,7 +117,9 @@ public final class Staffetta implements Runnable {
   private Staffetta() {}
 
   public static void main(String[] arguments) {
-    System.exit(commandLine().execute(arguments));
+    int exitCode = commandLine().execute(arguments);
+    AdminClient.closeAll();
+    System.exit(exitCode);
   }
 
   /**
@@ -149,6 +152,9 @@ public final class Staffetta implements Runnable {
 
   /** Help, suggestions and the completion script need all commands. */
   private static List<Class<?>> commandsFor(String... arguments) {
+    if (List.of(arguments).equals(List.of("--version"))) {
+      return List.of();
+    }
     for (Class<?> command : COMMANDS) {
       if (arguments.length > 0
           && command != CompletionCommand.class

@@ -36,6 +36,11 @@ public final class AdminClient {
     this.connection = new AdminConnection(url, token, trust);
   }
 
+  /** Ends the threads of all clients. At its exit, Java would wait 300 ms for them. */
+  public static void closeAll() {
+    AdminConnection.closeAll();
+  }
+
   public URI url() {
     return connection.url();
   }

@@ -2,6 +2,7 @@ package dev.staffetta.node.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Throwables;
+import com.google.common.collect.MapMaker;
 import dev.staffetta.admin.endpoint.AdminJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,9 +18,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -28,6 +32,9 @@ import javax.net.ssl.SSLSocketFactory;
 final class AdminConnection {
   /** The answer of a node whose release lacks an operation. */
   private static final String UNKNOWN_PATH = "no such path in the admin API";
+
+  private static final Set<HttpClient> OPEN_CLIENTS =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
   private final HttpClient http;
   private final URI baseUrl;
@@ -42,10 +49,19 @@ final class AdminConnection {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(5));
     trust.ifPresent(client::sslContext);
+    if (trust.isEmpty() && "http".equals(baseUrl.getScheme())) {
+      // Java would otherwise set up TLS and read all CAs, which takes longer than most commands.
+      client.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
+    }
     this.http = client.build();
+    OPEN_CLIENTS.add(http);
     this.tlsSockets = trust.map(SSLContext::getSocketFactory);
     this.baseUrl = baseUrl;
     this.token = token;
+  }
+
+  static void closeAll() {
+    OPEN_CLIENTS.forEach(HttpClient::shutdownNow);
   }
 
   URI url() {
