@@ -49,7 +49,7 @@ import org.apache.pekko.util.ByteString;
 public final class MessageSearcher {
   /** Shared, because every connection closes its searcher and a stack trace is expensive. */
   @SuppressWarnings("StaticAssignmentOfThrowable")
-  private static final IllegalStateException ABORTED =
+  public static final IllegalStateException ABORTED =
       new IllegalStateException("the connection ended during a search");
 
   /** How many table rows a simple search scans before it yields the thread. */
@@ -400,7 +400,8 @@ public final class MessageSearcher {
                 new MessageBatcher(
                     request.table(),
                     undecided,
-                    size -> plan.weight() * MessageBatcher.summaryCost(size)),
+                    size -> plan.weight() * MessageBatcher.summaryCost(size),
+                    READ_BATCH_BYTES),
             MAX_CONCURRENT_BATCHES,
             numbers -> withSummaries(plan, request, numbers))
         .mapAsync(1, candidates -> searchAttachments(plan, request.account(), candidates, waiting))

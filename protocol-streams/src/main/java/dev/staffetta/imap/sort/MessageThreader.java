@@ -1,20 +1,25 @@
 package dev.staffetta.imap.sort;
 
-import dev.staffetta.core.mime.BodyPart;
+import dev.staffetta.core.async.Stages;
 import dev.staffetta.core.mime.HeaderFieldReader;
 import dev.staffetta.core.mime.MessageEnvelope;
+import dev.staffetta.core.mime.MessageSummary;
 import dev.staffetta.core.model.AccountId;
-import dev.staffetta.core.model.ContentId;
+import dev.staffetta.core.model.Message;
 import dev.staffetta.core.model.MessageTable;
 import dev.staffetta.core.model.Refusal;
 import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.ContentStore.SmallRange;
+import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.remote.QueryKind;
 import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.QueryWriter;
 import dev.staffetta.ports.remote.RemoteReplica;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -29,11 +35,44 @@ import org.apache.pekko.util.ByteString;
 
 /** Finds messages as SEARCH does and groups them into threads. One instance per connection. */
 public final class MessageThreader {
-  /** How many headers are read at the same time. */
-  private static final int MAX_CONCURRENT_READS = 4;
+  /** How many batches of headers are read at the same time. */
+  private static final int MAX_CONCURRENT_READS = 2;
+
+  private static final long HEADER_BATCH_BYTES = 128 * 1024;
+  private static final long MIN_HEADER_BYTES = 512;
 
   /** The memory that threading typically takes. */
   private static final int BYTES_PER_MESSAGE = 48;
+
+  private record Row(Message message, Optional<ThreadFields> cached) {}
+
+  /**
+   * A message whose header is still to be read.
+   *
+   * @param fields with In-Reply-To as the only reference
+   * @param start as much of the header as a small read takes; empty if the content is gone
+   */
+  private record Header(ThreadFields fields, long size, Optional<SmallRange> start) {
+    static Header of(SortableMessage message) {
+      if (message.summary().isEmpty()) {
+        return new Header(ThreadFields.withoutIds(message), 0, Optional.empty());
+      }
+      MessageSummary summary = message.summary().get();
+      MessageEnvelope envelope = summary.envelope();
+      int length = (int) Math.min(summary.headerSize(), ContentStore.MAX_SMALL_BYTES);
+      return new Header(
+          ThreadFields.of(
+              message,
+              firstId(envelope.messageId()),
+              firstId(envelope.inReplyTo()).stream().toList()),
+          summary.headerSize(),
+          Optional.of(SmallRange.of(message.message().content(), summary, 0, length)));
+    }
+
+    private static Optional<String> firstId(Optional<String> field) {
+      return field.flatMap(value -> ReferencesThreader.ids(value).stream().findFirst());
+    }
+  }
 
   private final MessageSearcher searcher;
   private final ContentStore contents;
@@ -85,54 +124,84 @@ public final class MessageThreader {
 
   private CompletionStage<?> addAll(
       AccountId account, MessageTable table, List<Integer> numbers, ThreadBuilder threads) {
+    HeaderCache.Column<ThreadFields> cache = ThreadFields.column(contents.headerCache(), account);
+    Deque<Row> rows = new ArrayDeque<>(numbers.size());
+    List<Integer> uncached = new ArrayList<>();
+    for (int number : numbers) {
+      Message message = table.get(number);
+      rows.add(new Row(message, cache.get(message.content())));
+      if (rows.getLast().cached().isEmpty()) {
+        uncached.add(number);
+      }
+    }
+    addCached(rows, threads);
+    if (uncached.isEmpty()) {
+      return Stages.done();
+    }
+    Consumer<ThreadFields> onRead =
+        fields -> {
+          Message message = rows.remove().message();
+          // Fields without an id may be partial, or those of a content that is gone.
+          threads.add(
+              message, fields.id().isPresent() ? cache.put(message.content(), fields) : fields);
+          addCached(rows, threads);
+        };
     Optional<RemoteReplica> replica = summaryReader.remoteReplica(account);
     if (replica.isPresent()) {
       return replica
           .get()
           .forEachRow(
               QueryKind.THREAD_FIELDS,
-              numbers,
+              uncached,
               batch -> new QueryWriter().flag(threads.needsIds()).table(table, batch),
-              (number, answer) -> threads.add(table.get(number), ThreadFields.read(answer)));
+              (number, answer) -> onRead.accept(ThreadFields.read(answer)));
     }
-    Iterator<Integer> number = numbers.iterator();
-    return fields(account, summaryReader.stream(account, table, numbers), threads.needsIds())
-        .runForeach(fields -> threads.add(table.get(number.next()), fields), materializer)
+    return fields(account, summaryReader.stream(account, table, uncached), threads.needsIds())
+        .runForeach(onRead::accept, materializer)
         .thenApplyAsync(done -> done, executor);
+  }
+
+  /** Adds the rows up to the next one that has to be read. */
+  private static void addCached(Deque<Row> rows, ThreadBuilder threads) {
+    while (!rows.isEmpty() && rows.getFirst().cached().isPresent()) {
+      Row row = rows.remove();
+      threads.add(row.message(), row.cached().orElseThrow());
+    }
   }
 
   private Source<ThreadFields, NotUsed> fields(
       AccountId account, Source<SortableMessage, NotUsed> messages, boolean needsIds) {
     return needsIds
         ? messages
-            .mapAsync(MAX_CONCURRENT_READS, message -> withReferences(account, message))
+            .map(Header::of)
+            .groupedWeighted(HEADER_BATCH_BYTES, header -> MIN_HEADER_BYTES + header.size())
+            .mapAsync(MAX_CONCURRENT_READS, headers -> withReferences(account, headers))
+            .mapConcat(batch -> batch)
             .via(summaryReader.killSwitchFlow())
         : messages.map(ThreadFields::withoutIds);
   }
 
-  private CompletionStage<ThreadFields> withReferences(AccountId account, SortableMessage message) {
-
-    if (message.summary().isEmpty()) {
-      return CompletableFuture.completedStage(ThreadFields.withoutIds(message));
-    }
-    MessageEnvelope envelope = message.summary().get().envelope();
-    Optional<String> id =
-        envelope.messageId().flatMap(f -> ReferencesThreader.ids(f).stream().findFirst());
-    List<String> repliesTo =
-        envelope.inReplyTo().stream()
-            .flatMap(f -> ReferencesThreader.ids(f).stream())
-            .limit(1)
-            .toList();
-    return references(account, message.message().content(), message.summary().get().body())
-        .thenApply(refs -> ThreadFields.of(message, id, refs.isEmpty() ? repliesTo : refs));
+  /** Reads the References fields, which summaries do not include. */
+  private CompletionStage<List<ThreadFields>> withReferences(
+      AccountId account, List<Header> headers) {
+    return contents
+        .readSmall(account, headers.stream().flatMap(header -> header.start().stream()).toList())
+        .thenCompose(
+            read -> {
+              Iterator<Optional<ByteString>> starts = read.iterator();
+              return Stages.map(
+                  headers,
+                  header ->
+                      header
+                          .start()
+                          .flatMap(range -> starts.next())
+                          .map(start -> withReferences(account, header, start))
+                          .orElseGet(() -> CompletableFuture.completedStage(header.fields())));
+            });
   }
 
-  /**
-   * Reads the ids in the References field, which summaries do not include; empty if the content is
-   * gone.
-   */
-  private CompletionStage<List<String>> references(
-      AccountId account, ContentId content, BodyPart header) {
+  private CompletionStage<ThreadFields> withReferences(
+      AccountId account, Header header, ByteString start) {
     List<String> found = new ArrayList<>();
     HeaderFieldReader fields =
         new HeaderFieldReader(
@@ -143,23 +212,26 @@ public final class MessageThreader {
                 found.addAll(ReferencesThreader.ids(value));
               }
             });
-    CompletionStage<?> read =
-        header.headerSize() <= ContentStore.MAX_SMALL_BYTES
-            ? contents
-                .readSmall(account, content, header.headerOffset(), (int) header.headerSize())
-                .thenAccept(bytes -> fields.offer(bytes.toArrayUnsafe()))
+    fields.offer(start.toArrayUnsafe());
+    CompletionStage<?> rest =
+        header.size() <= start.size()
+            ? Stages.done()
             : contents
-                .read(account, content, header.headerOffset(), header.headerSize())
+                .read(
+                    account,
+                    header.start().orElseThrow().content(),
+                    start.size(),
+                    header.size() - start.size())
                 .via(summaryReader.killSwitchFlow())
                 .map(ByteString::toArrayUnsafe)
                 .runForeach(fields::offer, materializer);
-    return read.handle(
+    return rest.handle(
         (done, failure) -> {
           if (failure != null && Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
             throw new CompletionException(failure);
           }
           fields.finish();
-          return List.copyOf(found);
+          return found.isEmpty() ? header.fields() : header.fields().withReferences(found);
         });
   }
 

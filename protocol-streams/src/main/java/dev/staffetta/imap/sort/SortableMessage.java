@@ -25,7 +25,7 @@ record SortableMessage(int sequenceNumber, Message message, Optional<MessageSumm
   }
 
   BaseSubject subject() {
-    return BaseSubject.of(envelope().flatMap(MessageEnvelope::subject).orElse(""));
+    return BaseSubject.of(summary.flatMap(MessageSummary::subject).orElse(""));
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.staffetta.core.model.MessageSegment;
 import dev.staffetta.core.model.MessageTable;
 import dev.staffetta.imap.MessageBatcher;
 import dev.staffetta.imap.MessageBatcher.PartialBatch;
+import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.ports.ContentStore;
 import dev.staffetta.ports.remote.RemoteReplica;
 import java.util.List;
@@ -56,7 +57,7 @@ final class SummaryBatchReader {
         0,
         first -> {
           if (isClosed) {
-            return CompletableFuture.failedStage(aborted());
+            return CompletableFuture.failedStage(MessageSearcher.ABORTED);
           }
           List<Integer> next =
               numbers.subList(first, Math.min(numbers.size(), first + ROWS_PER_WINDOW));
@@ -108,7 +109,9 @@ final class SummaryBatchReader {
         .map(
             replica ->
                 (kind, query) ->
-                    isClosed ? CompletableFuture.failedStage(aborted()) : replica.ask(kind, query));
+                    isClosed
+                        ? CompletableFuture.failedStage(MessageSearcher.ABORTED)
+                        : replica.ask(kind, query));
   }
 
   private CompletionStage<PartialBatch<List<SortableMessage>>> read(
@@ -132,10 +135,6 @@ final class SummaryBatchReader {
   /** Aborts running reads, whose stages fail. */
   void close() {
     isClosed = true;
-    killSwitch.abort(aborted());
-  }
-
-  private static IllegalStateException aborted() {
-    return new IllegalStateException("the connection ended while messages were sorted");
+    killSwitch.abort(MessageSearcher.ABORTED);
   }
 }

@@ -1,9 +1,13 @@
 package dev.staffetta.imap.sort;
 
+import com.google.common.collect.Streams;
+import dev.staffetta.core.model.AccountId;
+import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.remote.QueryReader;
 import dev.staffetta.ports.remote.QueryWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What threading needs of a message's content.
@@ -13,6 +17,9 @@ import java.util.Optional;
  */
 record ThreadFields(
     SortValue sent, String subject, boolean isReply, Optional<String> id, List<String> references) {
+  /** The heap of a small object, or of a string without its characters. */
+  private static final int OVERHEAD_BYTES = 48;
+
   static ThreadFields of(SortableMessage message, Optional<String> id, List<String> references) {
     BaseSubject subject = message.subject();
     return new ThreadFields(
@@ -25,6 +32,22 @@ record ThreadFields(
 
   static ThreadFields withoutIds(SortableMessage message) {
     return of(message, Optional.empty(), List.of());
+  }
+
+  static HeaderCache.Column<ThreadFields> column(HeaderCache cache, AccountId account) {
+    return cache.column(
+        account, new HeaderCache.Kind<>("THREAD", ThreadFields.class), ThreadFields::sizeInBytes);
+  }
+
+  ThreadFields withReferences(List<String> ancestors) {
+    return new ThreadFields(sent, subject, isReply, id, List.copyOf(ancestors));
+  }
+
+  private int sizeInBytes() {
+    return Streams.concat(Stream.of(subject), id.stream(), references.stream())
+            .mapToInt(text -> OVERHEAD_BYTES + 2 * text.length())
+            .sum()
+        + 2 * OVERHEAD_BYTES;
   }
 
   static ThreadFields read(QueryReader in) {

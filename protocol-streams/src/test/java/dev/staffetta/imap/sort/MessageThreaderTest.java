@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
+import dev.staffetta.core.memory.MemoryBudget;
 import dev.staffetta.core.memory.compact.Allowance;
 import dev.staffetta.core.memory.compact.Allowances;
 import dev.staffetta.core.model.AccountId;
@@ -15,6 +16,7 @@ import dev.staffetta.imap.search.MessageSearcher;
 import dev.staffetta.imap.search.SearchKey;
 import dev.staffetta.imap.search.SearchRequest;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.cache.HeaderCache;
 import dev.staffetta.ports.memory.MemoryMailSystem;
 import dev.staffetta.ports.memory.PortCall;
 import java.time.Duration;
@@ -22,11 +24,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -84,6 +88,54 @@ class MessageThreaderTest {
     searcher.close();
     turn.complete(null);
     waiting.forEach(large -> assertThat(large).isCompletedExceptionally());
+  }
+
+  /** Messages without an id are never cached, so they are read between cached ones. */
+  @Test
+  void cachedAndNewlyReadMessagesGiveTheSameThreadsAsReadingAll() throws Exception {
+    HeaderCache cache = new HeaderCache(MemoryBudget.node(), 1 << 20, Duration.ofHours(1), () -> 0);
+    AtomicInteger headersRead = new AtomicInteger();
+    ContentStore cached = withCache(cache, headersRead);
+    ContentStore uncached = withCache(HeaderCache.DISABLED, new AtomicInteger());
+    Random random = new Random(108);
+    int withoutId = 0;
+    for (int round = 0; round < 3; round++) {
+      int expectedReads = withoutId + 300;
+      for (int i = 300 * round; i < 300 * (round + 1); i++) {
+        boolean hasId = random.nextInt(5) > 0;
+        withoutId += hasId ? 0 : 1;
+        put(
+            (hasId ? "Message-ID: <" + i + "@x>\r\n" : "")
+                + "References: <%d@x>\r\nSubject: %d"
+                    .formatted(random.nextInt(1000), random.nextInt(500)));
+      }
+      headersRead.set(0);
+      for (ThreadAlgorithm algorithm :
+          List.of(ThreadAlgorithm.ORDEREDSUBJECT, ThreadAlgorithm.REFERENCES)) {
+        assertThat(threaded(cached, algorithm)).isEqualTo(threaded(uncached, algorithm));
+      }
+      assertThat(headersRead).hasValue(expectedReads);
+    }
+  }
+
+  private ContentStore withCache(HeaderCache cache, AtomicInteger headersRead) {
+    return Reflection.newProxy(
+        ContentStore.class,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("readSmall")) {
+            headersRead.addAndGet(arguments[1] instanceof List<?> ranges ? ranges.size() : 1);
+          }
+          return method.getName().equals("headerCache")
+              ? cache
+              : method.invoke(mail.contents(), arguments);
+        });
+  }
+
+  private String threaded(ContentStore contents, ThreadAlgorithm algorithm) throws Exception {
+    MessageThreader threader =
+        new MessageThreader(new MessageSearcher(contents, materializer), contents, materializer);
+    return text(
+        threader.thread(request(), algorithm).toCompletableFuture().get(60, TimeUnit.SECONDS));
   }
 
   @Test
