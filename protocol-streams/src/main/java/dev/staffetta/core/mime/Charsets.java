@@ -1,5 +1,6 @@
 package dev.staffetta.core.mime;
 
+import com.google.common.base.CharMatcher;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -142,7 +143,7 @@ public final class Charsets {
 
   /** Decodes text that declares no charset: as UTF-8 if valid, otherwise as windows-1252. */
   static String decodeUnlabelled(String octets) {
-    if (octets.chars().allMatch(c -> c < 0x80)) {
+    if (CharMatcher.ascii().matchesAllOf(octets)) {
       return octets;
     }
     byte[] bytes = octets.getBytes(StandardCharsets.ISO_8859_1);

@@ -1,6 +1,7 @@
 package dev.staffetta.core.mime;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The envelope and structure of a message, computed once on receipt and stored beside its content.
@@ -54,10 +55,16 @@ public final class MessageSummary {
   public MessageEnvelope envelope() {
     MessageEnvelope cached = envelope;
     if (cached == null) {
-      cached = MessageSummaryReader.envelope(serialized);
+      cached = MessageSummaryReader.envelope(serialized, true);
       envelope = cached;
     }
     return cached;
+  }
+
+  /** The envelope's subject. The addresses, which take most of the time, are not decoded for it. */
+  public Optional<String> subject() {
+    MessageEnvelope cached = envelope;
+    return (cached == null ? MessageSummaryReader.envelope(serialized, false) : cached).subject();
   }
 
   /** The message as the outermost part, whose header is the message header. */

@@ -57,8 +57,9 @@ final class MessageSummaryReader {
     return read(bytes, MessageSummaryReader::messageIsReceived);
   }
 
-  static MessageEnvelope envelope(byte[] bytes) {
-    return read(bytes, MessageSummaryReader::messageEnvelope);
+  /** Without addresses, their lists are empty. */
+  static MessageEnvelope envelope(byte[] bytes, boolean withAddresses) {
+    return read(bytes, reader -> reader.messageEnvelope(withAddresses));
   }
 
   static BodyPart body(byte[] bytes) {
@@ -110,11 +111,11 @@ final class MessageSummaryReader {
     return false;
   }
 
-  private MessageEnvelope messageEnvelope() throws IOException {
+  private MessageEnvelope messageEnvelope(boolean withAddresses) throws IOException {
     MessageEnvelope envelope = MessageEnvelope.EMPTY;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (WireFormat.getTagFieldNumber(tag) == StoredSummary.Summary.ENVELOPE_FIELD_NUMBER) {
-        envelope = readNested(this::envelope);
+        envelope = readNested(() -> envelope(withAddresses));
       } else {
         in.skipField(tag);
       }
@@ -168,7 +169,7 @@ final class MessageSummaryReader {
     return new String(in.readByteArray(), StandardCharsets.ISO_8859_1);
   }
 
-  private MessageEnvelope envelope() throws IOException {
+  private MessageEnvelope envelope(boolean withAddresses) throws IOException {
     Optional<String> date = Optional.empty();
     Optional<String> subject = Optional.empty();
     List<HeaderAddress> from = new ArrayList<>(1);
@@ -183,12 +184,12 @@ final class MessageSummaryReader {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case StoredSummary.Envelope.DATE_FIELD_NUMBER -> date = Optional.of(text());
         case StoredSummary.Envelope.SUBJECT_FIELD_NUMBER -> subject = Optional.of(text());
-        case StoredSummary.Envelope.FROM_FIELD_NUMBER -> from.add(readNested(this::address));
-        case StoredSummary.Envelope.SENDER_FIELD_NUMBER -> sender.add(readNested(this::address));
-        case StoredSummary.Envelope.REPLY_TO_FIELD_NUMBER -> replyTo.add(readNested(this::address));
-        case StoredSummary.Envelope.TO_FIELD_NUMBER -> to.add(readNested(this::address));
-        case StoredSummary.Envelope.CC_FIELD_NUMBER -> cc.add(readNested(this::address));
-        case StoredSummary.Envelope.BCC_FIELD_NUMBER -> bcc.add(readNested(this::address));
+        case StoredSummary.Envelope.FROM_FIELD_NUMBER -> addAddress(from, withAddresses);
+        case StoredSummary.Envelope.SENDER_FIELD_NUMBER -> addAddress(sender, withAddresses);
+        case StoredSummary.Envelope.REPLY_TO_FIELD_NUMBER -> addAddress(replyTo, withAddresses);
+        case StoredSummary.Envelope.TO_FIELD_NUMBER -> addAddress(to, withAddresses);
+        case StoredSummary.Envelope.CC_FIELD_NUMBER -> addAddress(cc, withAddresses);
+        case StoredSummary.Envelope.BCC_FIELD_NUMBER -> addAddress(bcc, withAddresses);
         case StoredSummary.Envelope.IN_REPLY_TO_FIELD_NUMBER -> inReplyTo = Optional.of(text());
         case StoredSummary.Envelope.MESSAGE_ID_FIELD_NUMBER -> messageId = Optional.of(text());
         default -> in.skipField(tag);
@@ -196,6 +197,14 @@ final class MessageSummaryReader {
     }
     return new MessageEnvelope(
         date, subject, from, sender, replyTo, to, cc, bcc, inReplyTo, messageId);
+  }
+
+  private void addAddress(List<HeaderAddress> addresses, boolean isWanted) throws IOException {
+    if (isWanted) {
+      addresses.add(readNested(this::address));
+    } else {
+      in.skipRawBytes(in.readRawVarint32());
+    }
   }
 
   private HeaderAddress address() throws IOException {
@@ -253,7 +262,7 @@ final class MessageSummaryReader {
         case StoredSummary.Part.LOCATION_FIELD_NUMBER -> location = Optional.of(text());
         case StoredSummary.Part.PARTS_FIELD_NUMBER -> parts = in.readUInt32();
         case StoredSummary.Part.MESSAGE_FIELD_NUMBER ->
-            message = Optional.of(readNested(this::envelope));
+            message = Optional.of(readNested(() -> envelope(true)));
         case StoredSummary.Part.DECODED_FIELD_NUMBER -> decoded.add(readNested(this::part));
         default -> in.skipField(tag);
       }

@@ -2,7 +2,7 @@ package dev.staffetta.imap.search;
 
 import dev.staffetta.core.mime.EncodedWords;
 import dev.staffetta.core.mime.HeaderAddress;
-import dev.staffetta.core.mime.MessageEnvelope;
+import dev.staffetta.core.mime.MessageSummary;
 import dev.staffetta.core.model.AccountId;
 import dev.staffetta.ports.cache.HeaderCache;
 import java.util.List;
@@ -37,17 +37,17 @@ enum EnvelopeText {
   }
 
   /** The field's text, case-folded unless it is the date; or {@link #ABSENT}. */
-  String of(MessageEnvelope envelope) {
+  String of(MessageSummary summary) {
     Optional<String> text =
         switch (this) {
-          case SUBJECT -> envelope.subject().map(EncodedWords::decode).map(CaseFolder::fold);
-          case FROM -> folded(envelope.from());
-          case TO -> folded(envelope.to());
-          case CC -> folded(envelope.cc());
-          case BCC -> folded(envelope.bcc());
-          case MESSAGE_ID -> envelope.messageId().map(CaseFolder::fold);
-          case IN_REPLY_TO -> envelope.inReplyTo().map(CaseFolder::fold);
-          case DATE -> envelope.date();
+          case SUBJECT -> summary.subject().map(EncodedWords::decode).map(CaseFolder::fold);
+          case FROM -> folded(summary.envelope().from());
+          case TO -> folded(summary.envelope().to());
+          case CC -> folded(summary.envelope().cc());
+          case BCC -> folded(summary.envelope().bcc());
+          case MESSAGE_ID -> summary.envelope().messageId().map(CaseFolder::fold);
+          case IN_REPLY_TO -> summary.envelope().inReplyTo().map(CaseFolder::fold);
+          case DATE -> summary.envelope().date();
         };
     return text.orElse(ABSENT);
   }

@@ -166,7 +166,7 @@ final class SearchPlan {
       String value =
           cached.isPresent()
               ? cached.get()
-              : column.put(content, field.of(candidate.summary().get().envelope()));
+              : column.put(content, field.of(candidate.summary().get()));
       return MatchOutcome.of(!value.equals(EnvelopeText.ABSENT) && matches.test(value));
     };
   }

@@ -130,12 +130,11 @@ public final class HeaderCache implements Shrinkable {
     return now - entries.createdAtNanos >= maxAgeNanos;
   }
 
-  private synchronized void add(Entries entries, ContentId content, Object value, int bytes) {
-    if (!entries.isDropped
+  private synchronized boolean add(Entries entries, ContentId content, Object value, int bytes) {
+    return !entries.isDropped
         && !entries.values.containsKey(content)
-        && reserve(entries, (long) ENTRY_OVERHEAD_BYTES + bytes)) {
-      entries.values.put(content, value);
-    }
+        && reserve(entries, (long) ENTRY_OVERHEAD_BYTES + bytes)
+        && entries.values.put(content, value) == null;
   }
 
   /** Reserves space by evicting other columns; returns false if this column is full. */
@@ -197,8 +196,9 @@ public final class HeaderCache implements Shrinkable {
 
     /** Keeps a value if there is room, and returns it. */
     public T put(ContentId content, T value) {
-      add(entries, content, value, valueSizer.applyAsInt(value));
-      budget.shrinkCaches();
+      if (add(entries, content, value, valueSizer.applyAsInt(value))) {
+        budget.shrinkCaches();
+      }
       return value;
     }
   }

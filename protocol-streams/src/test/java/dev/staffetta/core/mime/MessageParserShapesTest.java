@@ -84,6 +84,8 @@ class MessageParserShapesTest {
     assertLiesWithin(whole.body(), 0, bytes.length);
     assertThat(parseInPieces(bytes, new Random(cuts))).isEqualTo(whole);
     assertThat(MessageSummary.fromBytes(whole.toBytes())).isEqualTo(whole);
+    assertThat(MessageSummary.fromBytes(whole.toBytes()).subject())
+        .isEqualTo(whole.envelope().subject());
   }
 
   private static void assertLiesWithin(BodyPart part, long from, long to) {
