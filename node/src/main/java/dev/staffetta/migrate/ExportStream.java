@@ -12,6 +12,7 @@ import dev.staffetta.core.model.Refusal;
 import dev.staffetta.core.model.SpecialUse;
 import dev.staffetta.dav.groupwareaccess.ReservedReads;
 import dev.staffetta.ports.ContentStore;
+import dev.staffetta.ports.ContentStore.SmallRange;
 import dev.staffetta.ports.Folders;
 import dev.staffetta.ports.Mailboxes;
 import dev.staffetta.ports.Quotas;
@@ -23,6 +24,7 @@ import dev.staffetta.ports.accountdata.AccountDataTypes;
 import dev.staffetta.ports.groupware.CollectionKind;
 import dev.staffetta.ports.groupware.GroupwareStore;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -42,10 +44,13 @@ import org.apache.pekko.util.ByteString;
  * they are consumed. Each folder is read as it stands when its turn comes.
  */
 public final class ExportStream {
-  private static final int MESSAGES_READ_AHEAD = 8;
+  private static final int BATCHES_READ_AHEAD = 4;
+
+  /** The frames around a message. A batch has less than twice {@link Frame#DATA_BYTES} in all. */
+  private static final long MESSAGE_OVERHEAD_BYTES = 512;
 
   /** The messages that are read ahead, and the buffers behind them. */
-  private static final long STREAM_BYTES = 2L * MESSAGES_READ_AHEAD * Frame.DATA_BYTES;
+  private static final long STREAM_BYTES = 4L * BATCHES_READ_AHEAD * Frame.DATA_BYTES;
 
   private final Folders folders;
   private final Mailboxes mailboxes;
@@ -163,39 +168,58 @@ public final class ExportStream {
   private Source<Frame, NotUsed> messages(MailboxView view, UidlTable uidls) {
     AccountId account = view.id().account();
     return ExportRows.of(account, view.messages(), MemoryBudget.node())
+        .groupedWeighted(
+            (long) Frame.DATA_BYTES, message -> MESSAGE_OVERHEAD_BYTES + message.size())
         .mapAsync(
-            MESSAGES_READ_AHEAD,
-            message ->
-                readStart(account, message)
-                    .thenApply(
-                        start -> frames(account, message, info(view, message, uidls), start)))
+            BATCHES_READ_AHEAD,
+            batch ->
+                readStarts(account, batch)
+                    .thenApply(starts -> frames(view, uidls, batch, starts.iterator())))
         .flatMapConcat(frames -> frames);
   }
 
-  private CompletionStage<Optional<ByteString>> readStart(AccountId account, Message message) {
-    return message.isExpunged()
-        ? CompletableFuture.completedStage(Optional.empty())
-        : unlessDeleted(contents.readSmall(account, message.content(), 0, Frame.DATA_BYTES));
+  private CompletionStage<List<Optional<ByteString>>> readStarts(
+      AccountId account, List<Message> batch) {
+    return contents.readSmall(
+        account,
+        batch.stream()
+            .filter(message -> !message.isExpunged())
+            .map(
+                message ->
+                    new SmallRange(
+                        message.content(), 0, (int) Math.min(message.size(), Frame.DATA_BYTES)))
+            .toList());
   }
 
   private Source<Frame, NotUsed> frames(
-      AccountId account, Message message, MessageInfo info, Optional<ByteString> start) {
-    Frame head = Frame.json(Frame.Type.MESSAGE, info);
-    Frame end = Frame.of(Frame.Type.END);
-    if (start.isEmpty()) {
-      return Source.single(Frame.json(Frame.Type.ABORT, info));
-    }
-    Frame first = new Frame(Frame.Type.DATA, start.get());
-    long rest = message.size() - start.get().size();
-    if (rest == 0) {
-      return Source.from(List.of(head, first, end));
-    }
-    return Source.from(List.of(head, first))
-        .concat(
+      MailboxView view,
+      UidlTable uidls,
+      List<Message> batch,
+      Iterator<Optional<ByteString>> starts) {
+    List<Source<Frame, NotUsed>> parts = new ArrayList<>();
+    List<Frame> frames = new ArrayList<>();
+    for (Message message : batch) {
+      MessageInfo info = info(view, message, uidls);
+      Optional<ByteString> start = message.isExpunged() ? Optional.empty() : starts.next();
+      if (start.isEmpty()) {
+        frames.add(Frame.json(Frame.Type.ABORT, info));
+        continue;
+      }
+      frames.add(Frame.json(Frame.Type.MESSAGE, info));
+      frames.add(new Frame(Frame.Type.DATA, start.get()));
+      long rest = message.size() - start.get().size();
+      if (rest > 0) {
+        parts.add(Source.from(frames));
+        parts.add(
             contents
-                .read(account, message.content(), start.get().size(), rest)
-                .map(bytes -> new Frame(Frame.Type.DATA, bytes)))
-        .concat(Source.single(end));
+                .read(view.id().account(), message.content(), start.get().size(), rest)
+                .map(bytes -> new Frame(Frame.Type.DATA, bytes)));
+        frames = new ArrayList<>();
+      }
+      frames.add(Frame.of(Frame.Type.END));
+    }
+    parts.add(Source.from(frames));
+    return parts.stream().reduce(Source::concat).orElseThrow();
   }
 
   private static MessageInfo info(MailboxView view, Message message, UidlTable uidls) {
