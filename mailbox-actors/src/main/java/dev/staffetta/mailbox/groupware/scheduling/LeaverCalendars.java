@@ -2,6 +2,7 @@ package dev.staffetta.mailbox.groupware.scheduling;
 
 import static dev.staffetta.dav.ical.CalendarExecutor.compute;
 
+import com.google.common.base.Ascii;
 import dev.staffetta.core.async.Sequential;
 import dev.staffetta.core.model.AccountId;
 import dev.staffetta.core.model.MailAddress;
@@ -28,8 +29,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Finds the future meetings in which a leaver still has a part. It reads no past events. Its
- * methods wait.
+ * Finds the future meetings in which a leaver still has a part. It reads no past events, and none
+ * without an organizer. Its methods wait.
  */
 public record LeaverCalendars(MeetingStore meetings, CalendarUsers users) {
 
@@ -85,6 +86,7 @@ public record LeaverCalendars(MeetingStore meetings, CalendarUsers users) {
             .filter(calendar -> calendar.objectCount() > 0)
             .map(calendar -> new Selection.During(calendar.number(), future))
             .flatMap(during -> Slice.items(cursor -> meetings.store().list(leaver, during, cursor)))
+            .filter(LeaverCalendars::mayBeMeeting)
             .map(ObjectInfo::id)
             .filter(id -> id > afterId)
             .distinct()
@@ -107,6 +109,12 @@ public record LeaverCalendars(MeetingStore meetings, CalendarUsers users) {
                 MeetingStore.put(
                     info.collection(), info.name(), Precondition.NONE, changed, Optional.empty()));
     meetings.write(found.leaver(), List.of(new Edit.WaiveQuota(Meeting.MAX_BYTES), put));
+  }
+
+  /** An event's summary has its organizer; a large event has no summary. */
+  private static boolean mayBeMeeting(ObjectInfo event) {
+    String summary = event.index().summary().utf8String();
+    return summary.isEmpty() || Ascii.toUpperCase(summary).contains("ORGANIZER");
   }
 
   private Stream<Found> read(AccountId leaver, Home home, Instant cutoff, List<Long> ids) {
