@@ -18,8 +18,8 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
  * would so keep out sockets, timers and the store's replies.
  *
  * <p>A task usually hands its work to one other task, and ends. That one then runs on the same
- * thread, because waking another costs more than most tasks do. Pekko creates this class by its
- * name.
+ * thread, because waking another costs more than most tasks do. A task must therefore not block
+ * until its successor has run. Pekko creates this class by its name.
  */
 public final class FairExecutor extends ExecutorServiceConfigurator {
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

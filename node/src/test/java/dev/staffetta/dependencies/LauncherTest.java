@@ -32,7 +32,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-Xmx513m", "-Xmx256m -XX:+UseG1GC"})
+  @CsvSource({"-Xmx513m", "-Xmx16g -XX:+UseG1GC"})
   void g1GetsTheOptionsWithWhichTheNodeTrimsItsHeap(String javaOptions) throws Exception {
     assertThat(options(2, javaOptions))
         .contains("-XX:+UseG1GC", "-XX:+ExplicitGCInvokesConcurrent")

@@ -15,12 +15,19 @@ import java.time.Duration;
  */
 public final class HeapTrimmer {
   /** A cycle's time grows with the live heap, so cycles take at most 2 % of the time. */
-  private static final int PAUSE_FACTOR = 50;
+  private static final int INTERVAL_FACTOR = 50;
 
   /** The free heap that is kept lasts this long at the recent rate of allocation. */
   private static final Duration RESERVE = Duration.ofSeconds(8);
 
-  private static final int MIN_FREE_PERCENT = 10;
+  /**
+   * In a fuller heap G1 would start a cycle of its own, at the threshold that the launcher sets.
+   */
+  private static final int MIN_FREE_PERCENT = 30;
+
+  /** Up to this, the heap also grows to provide the reserve. */
+  private static final int MAX_GROWTH_FREE_PERCENT = 60;
+
   private static final String MIN_FREE = "MinHeapFreeRatio";
   private static final String MAX_FREE = "MaxHeapFreeRatio";
 
@@ -30,35 +37,35 @@ public final class HeapTrimmer {
 
   private HeapTrimmer() {}
 
-  /** Does nothing unless the collector is G1, and runs a requested collection concurrently. */
-  public static void start(Duration minPause) {
+  /** Does nothing unless G1 is used with ExplicitGCInvokesConcurrent. */
+  public static void start(Duration minInterval) {
     HeapTrimmer trimmer = new HeapTrimmer();
     if (trimmer.option("UseG1GC").equals("true")
         && trimmer.option("ExplicitGCInvokesConcurrent").equals("true")) {
-      Thread.ofPlatform().daemon().name("heap-trimmer").start(() -> trimmer.run(minPause));
+      Thread.ofPlatform().daemon().name("heap-trimmer").start(() -> trimmer.run(minInterval));
     }
   }
 
-  private void run(Duration minPause) {
-    Duration pause = minPause;
+  private void run(Duration minInterval) {
+    Duration interval = minInterval;
     while (true) {
       long bytesBefore = threads.getTotalThreadAllocatedBytes();
-      Uninterruptibles.sleepUninterruptibly(pause);
+      Uninterruptibles.sleepUninterruptibly(interval);
       double bytes = (double) (threads.getTotalThreadAllocatedBytes() - bytesBefore);
       Stopwatch cycle = Stopwatch.createStarted();
-      collect(bytes * RESERVE.toMillis() / pause.toMillis());
-      pause = Comparators.max(minPause, cycle.elapsed().multipliedBy(PAUSE_FACTOR));
+      collect(bytes * RESERVE.toMillis() / interval.toMillis());
+      interval = Comparators.max(minInterval, cycle.elapsed().multipliedBy(INTERVAL_FACTOR));
     }
   }
 
-  /** The configured ratios apply again afterwards, so that the heap can grow with the load. */
+  /** The configured ratios apply again afterwards, to the cycles that G1 starts itself. */
   private void collect(double freeBytes) {
     int min = Integer.parseInt(option(MIN_FREE));
     int max = Integer.parseInt(option(MAX_FREE));
     int free =
         Math.clamp(
             (long) (100 * freeBytes / (freeBytes + survivingBytes())), MIN_FREE_PERCENT, 100);
-    setFreeRatios(Math.min(min, free), free);
+    setFreeRatios(Math.min(MAX_GROWTH_FREE_PERCENT, free), free);
     System.gc();
     setFreeRatios(min, max);
   }

@@ -21,8 +21,6 @@ class HeapTrimmerTest {
                 "-Xmx1g",
                 "-XX:+UseG1GC",
                 "-XX:+ExplicitGCInvokesConcurrent",
-                "-XX:MinHeapFreeRatio=60",
-                "-XX:MaxHeapFreeRatio=100",
                 "-cp",
                 System.getProperty(
                     "surefire.test.class.path", System.getProperty("java.class.path")),
