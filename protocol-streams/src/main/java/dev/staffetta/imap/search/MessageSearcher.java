@@ -50,7 +50,7 @@ public final class MessageSearcher {
   /** Shared, because every connection closes its searcher and a stack trace is expensive. */
   @SuppressWarnings("StaticAssignmentOfThrowable")
   public static final IllegalStateException ABORTED =
-      new IllegalStateException("the connection ended during a search");
+      new IllegalStateException("the connection ended during a search or sort");
 
   /** How many table rows a simple search scans before it yields the thread. */
   private static final int ROWS_PER_BLOCK = 4096;

@@ -27,7 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -39,12 +40,15 @@ public final class MessageThreader {
   private static final int MAX_CONCURRENT_READS = 2;
 
   private static final long HEADER_BATCH_BYTES = 128 * 1024;
-  private static final long MIN_HEADER_BYTES = 512;
+  private static final long HEADER_OVERHEAD_BYTES = 512;
+
+  /** The cache may drop values meanwhile, so a command holds no more of them than this. */
+  private static final long MAX_WAITING_BYTES = 512 * 1024;
 
   /** The memory that threading typically takes. */
   private static final int BYTES_PER_MESSAGE = 48;
 
-  private record Row(Message message, Optional<ThreadFields> cached) {}
+  private record Waiting(int number, ThreadFields fields) {}
 
   /**
    * A message whose header is still to be read.
@@ -55,7 +59,7 @@ public final class MessageThreader {
   private record Header(ThreadFields fields, long size, Optional<SmallRange> start) {
     static Header of(SortableMessage message) {
       if (message.summary().isEmpty()) {
-        return new Header(ThreadFields.withoutIds(message), 0, Optional.empty());
+        return new Header(ThreadFields.NONE, 0, Optional.empty());
       }
       MessageSummary summary = message.summary().get();
       MessageEnvelope envelope = summary.envelope();
@@ -125,48 +129,64 @@ public final class MessageThreader {
   private CompletionStage<?> addAll(
       AccountId account, MessageTable table, List<Integer> numbers, ThreadBuilder threads) {
     HeaderCache.Column<ThreadFields> cache = ThreadFields.column(contents.headerCache(), account);
-    Deque<Row> rows = new ArrayDeque<>(numbers.size());
     List<Integer> uncached = new ArrayList<>();
+    // Messages are added in order, so cached ones wait for the uncached ones before them.
+    Deque<Waiting> waiting = new ArrayDeque<>();
+    long waitingBytes = 0;
     for (int number : numbers) {
-      Message message = table.get(number);
-      rows.add(new Row(message, cache.get(message.content())));
-      if (rows.getLast().cached().isEmpty()) {
+      Optional<ThreadFields> cached = cache.get(table.get(number).content());
+      if (cached.isEmpty() || waitingBytes > MAX_WAITING_BYTES) {
         uncached.add(number);
+      } else if (uncached.isEmpty()) {
+        threads.add(table.get(number), cached.get());
+      } else {
+        waiting.add(new Waiting(number, cached.get()));
+        waitingBytes += cached.get().sizeInBytes();
       }
     }
-    addCached(rows, threads);
-    if (uncached.isEmpty()) {
+    IntConsumer addWaitingBefore =
+        number -> {
+          while (!waiting.isEmpty() && waiting.getFirst().number() < number) {
+            Waiting next = waiting.remove();
+            threads.add(table.get(next.number()), next.fields());
+          }
+        };
+    BiConsumer<Integer, ThreadFields> onRead =
+        (number, fields) -> {
+          addWaitingBefore.accept(number);
+          Message message = table.get(number);
+          threads.add(message, fields);
+          if (threads.needsIds() && !fields.equals(ThreadFields.NONE)) {
+            cache.put(message.content(), fields);
+          }
+        };
+    return read(account, table, uncached, threads.needsIds(), onRead)
+        .thenRun(() -> addWaitingBefore.accept(Integer.MAX_VALUE));
+  }
+
+  private CompletionStage<?> read(
+      AccountId account,
+      MessageTable table,
+      List<Integer> numbers,
+      boolean needsIds,
+      BiConsumer<Integer, ThreadFields> onRead) {
+    if (numbers.isEmpty()) {
       return Stages.done();
     }
-    Consumer<ThreadFields> onRead =
-        fields -> {
-          Message message = rows.remove().message();
-          // Fields without an id may be partial, or those of a content that is gone.
-          threads.add(
-              message, fields.id().isPresent() ? cache.put(message.content(), fields) : fields);
-          addCached(rows, threads);
-        };
     Optional<RemoteReplica> replica = summaryReader.remoteReplica(account);
     if (replica.isPresent()) {
       return replica
           .get()
           .forEachRow(
               QueryKind.THREAD_FIELDS,
-              uncached,
-              batch -> new QueryWriter().flag(threads.needsIds()).table(table, batch),
-              (number, answer) -> onRead.accept(ThreadFields.read(answer)));
+              numbers,
+              batch -> new QueryWriter().flag(needsIds).table(table, batch),
+              (number, answer) -> onRead.accept(number, ThreadFields.read(answer)));
     }
-    return fields(account, summaryReader.stream(account, table, uncached), threads.needsIds())
-        .runForeach(onRead::accept, materializer)
+    Iterator<Integer> number = numbers.iterator();
+    return fields(account, summaryReader.stream(account, table, numbers), needsIds)
+        .runForeach(fields -> onRead.accept(number.next(), fields), materializer)
         .thenApplyAsync(done -> done, executor);
-  }
-
-  /** Adds the rows up to the next one that has to be read. */
-  private static void addCached(Deque<Row> rows, ThreadBuilder threads) {
-    while (!rows.isEmpty() && rows.getFirst().cached().isPresent()) {
-      Row row = rows.remove();
-      threads.add(row.message(), row.cached().orElseThrow());
-    }
   }
 
   private Source<ThreadFields, NotUsed> fields(
@@ -174,7 +194,7 @@ public final class MessageThreader {
     return needsIds
         ? messages
             .map(Header::of)
-            .groupedWeighted(HEADER_BATCH_BYTES, header -> MIN_HEADER_BYTES + header.size())
+            .groupedWeighted(HEADER_BATCH_BYTES, header -> HEADER_OVERHEAD_BYTES + header.size())
             .mapAsync(MAX_CONCURRENT_READS, headers -> withReferences(account, headers))
             .mapConcat(batch -> batch)
             .via(summaryReader.killSwitchFlow())
@@ -196,7 +216,7 @@ public final class MessageThreader {
                           .start()
                           .flatMap(range -> starts.next())
                           .map(start -> withReferences(account, header, start))
-                          .orElseGet(() -> CompletableFuture.completedStage(header.fields())));
+                          .orElseGet(() -> CompletableFuture.completedStage(ThreadFields.NONE)));
             });
   }
 
@@ -227,8 +247,11 @@ public final class MessageThreader {
                 .runForeach(fields::offer, materializer);
     return rest.handle(
         (done, failure) -> {
-          if (failure != null && Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
-            throw new CompletionException(failure);
+          if (failure != null) {
+            if (Refusal.of(failure).code() != Refusal.Code.NONEXISTENT) {
+              throw new CompletionException(failure);
+            }
+            return ThreadFields.NONE;
           }
           fields.finish();
           return found.isEmpty() ? header.fields() : header.fields().withReferences(found);

@@ -15,7 +15,7 @@ record SortValue(long number, String text) {
    * A placeholder for the internal date, which cannot be cached because copies of one content may
    * differ in it.
    */
-  private static final SortValue NO_SENT_DATE = new SortValue(Long.MIN_VALUE, "");
+  static final SortValue NO_SENT_DATE = new SortValue(Long.MIN_VALUE, "");
 
   /** The heap overhead of a cached value beyond its characters. */
   private static final int OVERHEAD_BYTES = 48;

@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  */
 record ThreadFields(
     SortValue sent, String subject, boolean isReply, Optional<String> id, List<String> references) {
+  /** The fields of a content that is gone. */
+  static final ThreadFields NONE =
+      new ThreadFields(SortValue.NO_SENT_DATE, "", false, Optional.empty(), List.of());
+
   /** The heap of a small object, or of a string without its characters. */
   private static final int OVERHEAD_BYTES = 48;
 
@@ -43,7 +47,7 @@ record ThreadFields(
     return new ThreadFields(sent, subject, isReply, id, List.copyOf(ancestors));
   }
 
-  private int sizeInBytes() {
+  int sizeInBytes() {
     return Streams.concat(Stream.of(subject), id.stream(), references.stream())
             .mapToInt(text -> OVERHEAD_BYTES + 2 * text.length())
             .sum()

@@ -90,7 +90,7 @@ class MessageThreaderTest {
     waiting.forEach(large -> assertThat(large).isCompletedExceptionally());
   }
 
-  /** Messages without an id are never cached, so they are read between cached ones. */
+  /** Messages without any such field are never cached, so they are read between cached ones. */
   @Test
   void cachedAndNewlyReadMessagesGiveTheSameThreadsAsReadingAll() throws Exception {
     HeaderCache cache = new HeaderCache(MemoryBudget.node(), 1 << 20, Duration.ofHours(1), () -> 0);
@@ -98,16 +98,17 @@ class MessageThreaderTest {
     ContentStore cached = withCache(cache, headersRead);
     ContentStore uncached = withCache(HeaderCache.DISABLED, new AtomicInteger());
     Random random = new Random(108);
-    int withoutId = 0;
+    int blank = 0;
     for (int round = 0; round < 3; round++) {
-      int expectedReads = withoutId + 300;
+      int expectedReads = blank + 300;
       for (int i = 300 * round; i < 300 * (round + 1); i++) {
-        boolean hasId = random.nextInt(5) > 0;
-        withoutId += hasId ? 0 : 1;
+        boolean isBlank = random.nextInt(5) == 0;
+        blank += isBlank ? 1 : 0;
         put(
-            (hasId ? "Message-ID: <" + i + "@x>\r\n" : "")
-                + "References: <%d@x>\r\nSubject: %d"
-                    .formatted(random.nextInt(1000), random.nextInt(500)));
+            isBlank
+                ? "X-Note: " + i
+                : "Message-ID: <%d@x>\r\nReferences: <%d@x>\r\nSubject: %d"
+                    .formatted(i, random.nextInt(1000), random.nextInt(500)));
       }
       headersRead.set(0);
       for (ThreadAlgorithm algorithm :
