@@ -263,6 +263,10 @@ public final class Benchmark implements Callable<Integer> {
       return 0;
     }
     if (measuresMemory || timesFeatures) {
+      if (nodes > 0) {
+        throw new ParameterException(
+            command.commandLine(), "--memory and --features take no --nodes");
+      }
       boolean isServed = measureNode(ServerProcess.repository(), "staffetta");
       if (comparison.baseline().isPresent()) {
         print("baseline", comparison.baseline().get().toString());
