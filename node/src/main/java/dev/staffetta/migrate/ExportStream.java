@@ -46,10 +46,12 @@ import org.apache.pekko.util.ByteString;
 public final class ExportStream {
   private static final int BATCHES_READ_AHEAD = 4;
 
-  /** The frames around a message. A batch has less than twice {@link Frame#DATA_BYTES} in all. */
+  /** The frames around a message. */
   private static final long MESSAGE_OVERHEAD_BYTES = 512;
 
-  /** The messages that are read ahead, and the buffers behind them. */
+  /**
+   * The batches that are read ahead, of up to two frames' data each, and the buffers behind them.
+   */
   private static final long STREAM_BYTES = 4L * BATCHES_READ_AHEAD * Frame.DATA_BYTES;
 
   private final Folders folders;

@@ -111,8 +111,11 @@ public final class ReplicaStore implements ReplicaReader, Closeable {
           .index()
           .inline(levelDatabase, key)
           .map(value -> ChunkRecord.of(key, value))
-          .or(() -> ChunkIndex.pointer(levelDatabase, key).flatMap(volumeSet.reader()::record))
-          .filter(record -> record.value().isPresent())
+          .or(
+              () ->
+                  ChunkIndex.pointer(levelDatabase, key)
+                      .flatMap(volumeSet.reader()::record)
+                      .filter(record -> record.value().isPresent()))
           .flatMap(ChunkRecord::compressedValue);
     }
   }

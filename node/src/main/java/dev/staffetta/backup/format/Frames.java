@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 
 /** The frame format of packs. A blob is a sequence of encrypted frames. */
 public final class Frames {
-  /** A message or page is split into frames of this many bytes before compression. */
+  /** A message or page is split into frames of at most this many bytes before compression. */
   public static final int DATA_BYTES = 1 << 20;
 
   static final byte RAW = 0;

@@ -60,7 +60,7 @@ record ContentSliceReader(Store store, int partition, boolean acceptsChunks) {
   private SliceData read(
       ContentSlice slice,
       Function<List<byte[]>, List<Optional<byte[]>>> values,
-      boolean prefersChunks) {
+      boolean mayAddChunks) {
     ContentId id = Protos.contentId(slice.getId());
     List<byte[]> headKey = List.of(StoreKeys.content(id));
     Optional<byte[]> stored = values.apply(headKey).get(0);
@@ -78,13 +78,13 @@ record ContentSliceReader(Store store, int partition, boolean acceptsChunks) {
     for (long number = slice.getOffset() / chunkBytes; number * chunkBytes < end; number++) {
       keys.add(StoreKeys.chunk(id, (int) number));
     }
-    SliceData.Builder read =
+    SliceData.Builder reply =
         SliceData.newBuilder()
             .setSummary(slice.getOffset() == 0 ? head.getSummary() : ByteString.EMPTY);
-    if (prefersChunks
+    if (mayAddChunks
         && slice.getOffset() % chunkBytes == 0
-        && addStoredChunks(keys, slice.getLength(), read)) {
-      return read.build();
+        && addStoredChunks(keys, slice.getLength(), reply)) {
+      return reply.build();
     }
     List<ByteString> chunks =
         values.apply(keys).stream()
@@ -96,11 +96,11 @@ record ContentSliceReader(Store store, int partition, boolean acceptsChunks) {
     if (chunks.size() < keys.size() || data.size() < skip + slice.getLength()) {
       return values.apply(headKey).get(0).isEmpty() ? DELETED : DAMAGED;
     }
-    return read.setData(data.substring(skip, skip + slice.getLength())).build();
+    return reply.setData(data.substring(skip, skip + slice.getLength())).build();
   }
 
   /** Adds the chunks as they are compressed, if all are here and have exactly this many bytes. */
-  private boolean addStoredChunks(List<byte[]> keys, int length, SliceData.Builder read) {
+  private boolean addStoredChunks(List<byte[]> keys, int length, SliceData.Builder reply) {
     List<CompressedValue> stored =
         keys.stream().flatMap(key -> store.storedChunk(partition, key).stream()).toList();
     if (stored.size() < keys.size()
@@ -108,7 +108,8 @@ record ContentSliceReader(Store store, int partition, boolean acceptsChunks) {
       return false;
     }
     for (CompressedValue chunk : stored) {
-      read.addChunksBuilder()
+      reply
+          .addChunksBuilder()
           .setPayload(chunk.getPayload())
           .setIsCompressed(chunk.getPayload().size() != chunk.getLength());
     }

@@ -13,7 +13,9 @@ import dev.staffetta.core.mime.MessageParser;
 import dev.staffetta.core.model.ContentId;
 import dev.staffetta.store.Store;
 import dev.staffetta.store.content.RestoredContent;
+import dev.staffetta.store.keys.StoreKeys;
 import dev.staffetta.store.keys.WriteBatch;
+import dev.staffetta.store.proto.CompressedValue;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +67,22 @@ class ContentSliceReaderTest {
                   .read(small.toBuilder().setId(Protos.key(ContentId.random())).build())
                   .getState())
           .isEqualTo(SliceData.State.DELETED);
+    }
+  }
+
+  @Test
+  void aChunkWhoseRecordIsIntactButWhoseBytesAreWrongIsNotCopied(@TempDir Path directory)
+      throws Exception {
+    StoreSettings settings = SettingsLoader.parse("staffetta.store.partitions = 1").store();
+    try (Store store = Store.at(directory, settings, ForkJoinPool.commonPool()).open()) {
+      ContentSlice slice = write(store, RealisticMail.message(new Random(1), 3_000));
+      byte[] key = StoreKeys.chunk(Protos.contentId(slice.getId()), 0);
+      CompressedValue right = store.storedChunk(0, key).orElseThrow();
+      CompressedValue wrong = right.toBuilder().setCrc(~right.getCrc()).build();
+      Blocking.await(store.write(0, WriteBatch.builder().putCompressed(key, wrong).build()));
+
+      assertThat(new ContentSliceReader(store, 0, true).read(slice).getState())
+          .isEqualTo(SliceData.State.DAMAGED);
     }
   }
 

@@ -13,6 +13,8 @@ import dev.staffetta.ports.groupware.CollectionId;
 import dev.staffetta.ports.groupware.Selection;
 import dev.staffetta.store.jobs.TemporaryErrors;
 import java.time.Instant;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Alice leaves, and Carol takes over her meeting with Bob and Olga. */
@@ -54,6 +56,19 @@ class LeaverMeetingsTest {
 
     assertThat(fixture.mailTo(OLGA)).hasSize(3);
     assertThat(fixture.copy(fixture.alice, "m")).contains("STATUS:CANCELLED");
+  }
+
+  @Test
+  void aMeetingThatIsTooLargeForASummaryIsStillFound() {
+    String dates =
+        IntStream.range(0, 300)
+            .mapToObj(i -> "RDATE:%d0304T100000Z".formatted(2031 + i))
+            .collect(Collectors.joining("\n"));
+    fixture.save(fixture.alice, event("large", fixture.alice, fixture.bob, dates));
+    fixture.save(fixture.alice, event("small", fixture.alice, fixture.bob));
+    assertThat(fixture.info(fixture.alice, "large").index().summary().isEmpty()).isTrue();
+
+    assertThat(leavers.calendars().list(fixture.alice, NOW, 0, 10)).hasSize(2);
   }
 
   private void handOver(Instant retryUntil) {
