@@ -67,11 +67,11 @@ class FairExecutorTest {
       pool.execute(
           () -> {
             running.countDown();
-            Uninterruptibles.awaitUninterruptibly(running, TIMEOUT);
+            assertThat(Uninterruptibles.awaitUninterruptibly(running, TIMEOUT)).isTrue();
             repeatUntil(outside);
           });
     }
-    Uninterruptibles.awaitUninterruptibly(running, TIMEOUT);
+    assertThat(Uninterruptibles.awaitUninterruptibly(running, TIMEOUT)).isTrue();
 
     pool.execute(() -> outside.complete(null));
 
